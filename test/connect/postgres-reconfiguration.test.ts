@@ -2,6 +2,7 @@
 import { afterAll, afterEach, beforeAll, expect, jest, test } from '@jest/globals'
 import { eventually, TEST_MS } from '../sql/support/patience.ts'
 import { startTestCluster, type TestCluster } from '../support/brokers/cluster.ts'
+import { http, urlOf } from '../support/clients/http.ts'
 import { ConnectClient } from './support/connect.ts'
 import { liveKeys } from './support/live-keys.ts'
 import { loginOf } from './support/postgres-source.ts'
@@ -63,4 +64,31 @@ test('a move to another server names the slot that stays behind', async () => {
   } finally {
     await other.dispose()
   }
+})
+
+test('a table is read again if its topic is deleted, and the source does not fail', async () => {
+  const route = {
+    'transforms.r.type': 'RegexRouter',
+    'transforms.r.regex': '.*\\.(.*)',
+    'transforms.r.replacement': '$1'
+  }
+  await start({ 'topic.prefix': 'lost', transforms: 'r', ...route })
+  const topic = (name: string, method = 'GET') => http(`${urlOf(cluster)}/admin/v1/topics/${name}`, { method })
+  const remove = async (name: string) => expect((await topic(name, 'DELETE')).status).toBeLessThan(300)
+  for (const name of ['busy', 'quiet', 'old']) await untilKeys(name, 20)
+  await server.query('DROP TABLE old')
+  await connect.until('source', ({ gregor }) => gregor.tables!.some(({ state }) => state === 'gone'))
+
+  for (const name of ['old', 'quiet', 'busy']) await remove(name)
+  await server.query('INSERT INTO busy SELECT FROM generate_series(1, 2000)')
+  await untilKeys('busy', 2020)
+  await untilKeys('quiet', 20)
+  expect((await connect.status('source')).gregor).toMatchObject({ state: 'running', restarts: 0 })
+
+  await connect.ok('PUT /connectors/source/stop')
+  await remove('quiet')
+  await connect.createTopic('quiet')
+  await connect.ok('PUT /connectors/source/resume')
+  await untilKeys('quiet', 20)
+  expect((await topic('old')).status).toBe(404)
 })

@@ -116,6 +116,11 @@ export interface TaskContext extends ConnectorContext {
    * if the task must stop.
    */
   readonly reject: (record: RejectedRecord, error: Error) => Promise<void>
+  /**
+   * For a source that `copiesTables`, returns the topics, as they are before the transforms, whose records are gone
+   * because a topic was deleted. The offsets of the next batch must remember to read those tables again.
+   */
+  readonly takeLostTopics?: (() => readonly string[]) | undefined
 }
 
 /**

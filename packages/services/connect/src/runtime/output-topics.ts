@@ -55,12 +55,14 @@ export function sizeOf({ key, value, headers }: NewRecord): number {
 
 export class OutputTopic {
   readonly name: string
+  readonly topicId: string
   readonly limits: TopicLimits
   readonly #partitions: number
   #unkeyedBytes: number
 
-  constructor(name: string, partitions: number, limits: TopicLimits, firstPartition = 0) {
+  constructor(name: string, partitions: number, limits: TopicLimits, firstPartition = 0, topicId = '') {
     this.name = name
+    this.topicId = topicId
     this.limits = limits
     this.#partitions = partitions
     this.#unkeyedBytes = firstPartition * STICKY_BYTES
@@ -134,6 +136,10 @@ export class OutputTopics {
     this.#topics.clear()
   }
 
+  forget(name: string): void {
+    this.#topics.delete(name)
+  }
+
   get(name: string): OutputTopic | Promise<OutputTopic> {
     return this.#topics.get(name) ?? this.#open(name)
   }
@@ -165,7 +171,7 @@ export class OutputTopics {
       throw new RecordError(
         `${JSON.stringify(name.slice(0, 300))} is not a valid topic name. A name must be 1 to 249 characters long, and may contain only letters, digits, ".", "_" and "-". Rename the topic with the RegexRouter transform.`
       )
-    const { partitions } = await retry(context, async () => {
+    const { partitions, topicId } = await retry(context, async () => {
       const existing = await unlessCode(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION, context.cluster.topic(name))
       if (existing !== undefined) return existing
       await this.#create(name)
@@ -173,7 +179,7 @@ export class OutputTopics {
     }).catch(throwForTopic)
     const limits = (await context.call('connect.topicLimits', { topic: name })) as TopicLimits
     if (limits.refusal !== undefined) throw new TableError(limits.refusal)
-    const topic = new OutputTopic(name, partitions.length, limits, this.#refreshes)
+    const topic = new OutputTopic(name, partitions.length, limits, this.#refreshes, topicId)
     this.#topics.set(name, topic)
     return topic
   }

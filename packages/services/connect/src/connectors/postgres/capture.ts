@@ -134,6 +134,7 @@ export class Capture {
     yield { records: [], offsets: [], onCommitted: () => confirm(start) }
     let [yieldedLsn, yieldedMs] = [start.lsn, -Infinity]
     for (;;) {
+      schedule.refillTopics()
       schedule.report()
       const messages = await inbox.take(completed, !reader.hasWork)
       const output = new Output()
@@ -171,6 +172,7 @@ export class Capture {
         await syncTables(schedule, plan.tables, { config, database, plan })
         tables = new Map(plan.tables.map((table) => [table.oid, table]))
       }
+      schedule.refillTopics()
       await inbox.take(ticks, !reader.hasWork)
       const output = new Output()
       await reader.step(position.lsn, output)

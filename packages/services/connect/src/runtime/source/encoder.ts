@@ -14,12 +14,15 @@ import type { EncodedBatch } from './batch-queue.ts'
 import type { DemandedSchemas } from './demanded-schemas.ts'
 import type { OwedMarks } from './read-marks.ts'
 import { deletesOf } from './stale-keys/events.ts'
+import type { WrittenTopics } from './written-topics.ts'
 
 export interface EncoderPorts {
   readonly codec: Codec
   readonly topics: Pick<OutputTopics, 'get' | 'makeRoom'>
   readonly schemas: DemandedSchemas
   readonly marks: OwedMarks
+  /** Set for a source that can read its tables again. */
+  readonly written?: Pick<WrittenTopics, 'note'> | undefined
   readonly deleteForm: DeleteForm
   readonly onBadRecord: (bad: BadRecord) => Promise<readonly PlacedRecord[]>
 }
@@ -31,7 +34,7 @@ export interface EncoderPorts {
 export async function encodeBatch(
   { records, offsets, onRefused }: SourceBatch,
   nowMs: number,
-  { codec, topics, schemas, marks, deleteForm, onBadRecord }: EncoderPorts
+  { codec, topics, schemas, marks, written, deleteForm, onBadRecord }: EncoderPorts
 ): Promise<EncodedBatch> {
   const placed: PlacedRecord[] = []
   /** The offsets that stop a table, by the table's topic. */
@@ -82,6 +85,7 @@ export async function encodeBatch(
       if (topic.limits.validated) await schemas.check(topic, encoded)
       if (timestamp !== nowMs) topic.checkTimestamp(timestamp, nowMs)
       const one = topic.place(encoded, record.partition)
+      written?.note(given.topic, topic)
       placed.push(mark === undefined ? one : Object.assign(one, { read: readOf(original, mark) }))
     } catch (error) {
       try {

@@ -12,6 +12,7 @@ import { OpenReads, OwedMarks } from './read-marks.ts'
 import { StaleKeys } from './stale-keys/stale-keys.ts'
 import { topicOffsets } from './topic-offsets.ts'
 import { writeTransactions } from './write-transactions.ts'
+import { WrittenTopics } from './written-topics.ts'
 
 /** The default size limit for the topics of tables. */
 const ROW_BYTES_MAX = 64 << 20
@@ -67,7 +68,9 @@ async function read(source: Source, parts: TaskParts, queue: BatchQueue): Promis
   const emptyReads = new EmptyReads(parts)
   const deleteForm = source.deleteForm?.(context.config) ?? 'none'
   const schemas = new DemandedSchemas((question) => kafka.call('connect.schemaProblem', question))
-  const ports = { codec, topics, schemas, marks, deleteForm, onBadRecord: badRecords.handle.bind(badRecords) }
+  const written = parts.plugin.copiesTables && new WrittenTopics(stored.reads)
+  void written?.watch(kafka, topics, queue.closed)
+  const ports = { codec, topics, schemas, marks, written, deleteForm, onBadRecord: badRecords.handle.bind(badRecords) }
   // Dead letters are held until the next batch, so that they are committed together with a source position that is past
   // them. If too many accumulate, they are queued without a position.
   const letters: PlacedRecord[] = []
@@ -93,16 +96,24 @@ async function read(source: Source, parts: TaskParts, queue: BatchQueue): Promis
   }
   status.onUnsaved = () => queue.add({ records: [], offsets: [], state: status.takeUnsaved() })
   let isFirst = true
-  for await (const batch of source.read({ ...context, reject }, stored.offsets, stored.sinkState)) {
+  for await (const batch of source.read(
+    { ...context, reject, takeLostTopics: written?.takeLost },
+    stored.offsets,
+    stored.sinkState
+  )) {
     if (isFirst) status.dropInherited()
     topics.forgetOld()
     const { records: placed, offsets } = await encodeBatch(await emptyReads.filter(batch), kafka.clock.wallMs(), ports)
     isFirst = false
+    const { state = [], onCommitted } = written?.endBatch() ?? {}
     await queue.put({
       records: letters.length === 0 ? placed : [...takeLetters(), ...placed],
       offsets,
-      state: [...marks.takeState(), ...Array.from(batch.state ?? [], (entry) => sinkStateRecord(...entry))],
-      onCommitted: batch.onCommitted
+      state: [...marks.takeState(), ...state, ...Array.from(batch.state ?? [], (entry) => sinkStateRecord(...entry))],
+      onCommitted: () => {
+        onCommitted?.()
+        return batch.onCommitted?.()
+      }
     })
     if (queue.isClosed) return
   }

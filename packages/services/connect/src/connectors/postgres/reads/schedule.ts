@@ -14,7 +14,7 @@ export interface NamedTable extends TableName {
   readonly topic?: string
 }
 
-type Context = Pick<TaskContext, 'name' | 'config' | 'report' | 'reportTable'>
+type Context = Pick<TaskContext, 'name' | 'config' | 'report' | 'reportTable' | 'takeLostTopics'>
 
 const gapReason = (connector: string, table: string): string =>
   `Events may have been lost: the inserts into ${table} could not be followed for a time, and only the rows that it still had were read. New events are written. To end this state, run \`gregor connectors snapshot ${connector} ${table}\`.`
@@ -99,6 +99,14 @@ export class Schedule implements TableReads {
     if (this.#entries.get(oid)?.stop?.isHeld) return
     if (wasUnpublished) this.#update(oid, (entry) => (entry.isNew = true))
     this.#update(oid, (entry) => (entry.read = { stage: 'rows', reason, isInitial: entry.read?.isInitial, rows: 0 }))
+  }
+
+  /** Reads the tables whose topics were deleted. The rows of an outbox would repeat events in its other topics. */
+  refillTopics(): void {
+    const { config, takeLostTopics } = this.#context
+    for (const topic of takeLostTopics?.() ?? [])
+      for (const table of this.#listed)
+        if (table.topic === topic && !isOutbox(config, topic)) this.request(table.oid, 'Its topic was deleted.')
   }
 
   noteGap(oid: number): void {
