@@ -382,6 +382,12 @@ function suite(version: 18 | undefined): void {
     await eventually(() => expectEqual(run, 'public.t'))
   })
 
+  test('the partition that lacks a replica identity is named', async () => {
+    const run = await streaming('CREATE TABLE t (id int) PARTITION BY RANGE (id); ALTER TABLE t REPLICA IDENTITY FULL')
+    await sql(`CREATE TABLE p3 PARTITION OF t ${third}`)
+    expect(await stopReason(run, 'public.t')).toContain('REPLICA IDENTITY FULL on the partition public.p3')
+  })
+
   test("tables are stopped while the user's publication omits them or their deletes", async () => {
     const run = await streaming(`${plain}; CREATE TABLE other (id int); CREATE PUBLICATION gregor_shop FOR TABLE t`, {
       'publication.autocreate.mode': 'disabled'

@@ -77,6 +77,7 @@ export async function planTables(
   const isManaged = isStreaming && isFiltered && publication?.isOwned !== false
   const harm = (table: Table) =>
     harmOf(
+      table,
       families.leavesOf(table).filter(({ isLogged }) => isLogged),
       server
     )

@@ -8,9 +8,17 @@ import type { Table } from './table-list.ts'
 export const GENERATED_COLUMNS_VERSION = 180_000
 
 /** Returns why PostgreSQL rejects the application's updates and deletes while these tables are published. */
-export function harmOf(leaves: readonly Table[], { version, publishesStored }: Server): string | undefined {
-  if (leaves.some(({ hasIdentity }) => !hasIdentity))
-    return 'has no replica identity, so publishing it would make its updates fail: add a primary key or set REPLICA IDENTITY FULL'
+export function harmOf(
+  table: Table,
+  leaves: readonly Table[],
+  { version, publishesStored }: Server
+): string | undefined {
+  const leaf = leaves.find(({ hasIdentity }) => !hasIdentity)
+  if (leaf) {
+    // A partition does not inherit REPLICA IDENTITY FULL.
+    const where = leaf.oid === table.oid ? '' : ` on the partition ${fullName(leaf)}`
+    return `has no replica identity${where}, so publishing it would make its updates fail: add a primary key or set REPLICA IDENTITY FULL${where}`
+  }
   if (version < GENERATED_COLUMNS_VERSION) return undefined
   const kinds = leaves.flatMap(({ generatedInIdentity }) => generatedInIdentity)
   if (kinds.includes('v'))
