@@ -1,4 +1,5 @@
 import { decimalSchema, type DecimalType, isTextDecimal, textDecimalSchema } from './decimal.ts'
+import { unknownType } from './inference.ts'
 import { decimalTypeOf, isGroup, logicalOf } from './logical.ts'
 import type { Field, Schema, StructSchema } from './schema.ts'
 import { isInstant } from './times.ts'
@@ -13,6 +14,8 @@ const fitInDouble = new Set(['int8', 'int16', 'int32', 'float32', 'float64'])
 export function mergeSchemas(older: Schema, newer: Schema, conflict: Schema): Schema {
   const merge = (a: Schema, b: Schema): Schema => mergeSchemas(a, b, conflict)
   const optional = older.optional || newer.optional
+  if (older.name === unknownType.name) return nullable(newer)
+  if (newer.name === unknownType.name) return { ...nullable(older), default: null }
   const logicals = [logicalOf(older), logicalOf(newer)]
   const [a, b] = logicals.map(decimalTypeOf)
   const decimal = a && b && widerDecimal(a, b)

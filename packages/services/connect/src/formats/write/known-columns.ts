@@ -27,6 +27,10 @@ export function padded(schema: Schema, known: Schema | undefined): Schema {
     const items = padded(schema.items, known.items)
     return items === schema.items ? schema : { ...schema, items }
   }
+  if (schema.type === 'map' && known.type === 'map') {
+    const values = padded(schema.values, known.values)
+    return values === schema.values ? schema : { ...schema, values }
+  }
   if (!isGroup(schema) || !isGroup(known)) return schema
   const own = new Map(schema.fields.map((field) => [field.name, field]))
   const fields = known.fields.map((earlier) => {

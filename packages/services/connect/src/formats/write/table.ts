@@ -11,7 +11,8 @@ import {
 } from '@gregor/data'
 import { fromSchemaless, projection, storageOf } from './columns.ts'
 import type { Row, Rows } from './format.ts'
-import { padded } from './known-columns.ts'
+import { padded, widened } from './known-columns.ts'
+import { placed } from './shapes.ts'
 
 /** Rows that have been converted to one schema. */
 export interface Table {
@@ -94,14 +95,20 @@ export async function tableOf(rows: Rows, isTyped = true): Promise<Table> {
     hasColumns = inferred.type === 'struct'
     schemas.unshift(wrapped(inferred))
   }
-  const merged = schemas.reduce((older, newer) => mergeSchemas(older, newer, text))
+  let shapes: Schema | undefined = rows.known
+  const place = (own: Schema): Schema => (isTyped ? placed(own, shapes) : own)
+  for (const own of schemas) shapes = widened(shapes, place(own))
+  const merged = schemas.map(place).reduce((older, newer) => mergeSchemas(older, newer, text))
   const schema = padded(merged, known) as StructSchema
   rows.onColumns?.(schema)
-  const schemaless = fromSchemaless(schema)
-  const projectionOf = perSchema((from) => projection(from, schema))
+  const projectionOf = perSchema((from) => projection(place(from), schema))
+  // Schemaless values are found by name, so they need a step through their own schema if a field has been renamed.
+  const via = rows.schemas.includes(null) && place(schemas[0]!) !== schemas[0] ? schemas[0] : undefined
+  const schemaless = fromSchemaless(via ?? schema)
   const convert = (row: Row): Value => {
     if (row.schema !== null) return projectionOf(row.schema)(row.value)
-    return schemaless(hasColumns ? row.value : new Map([[VALUE, row.value]]))
+    const value = schemaless(hasColumns ? row.value : new Map([[VALUE, row.value]]))
+    return via ? projectionOf(via)(value) : value
   }
   async function* chunks(): Table['chunks'] {
     const step = Math.ceil(CHUNK_CELLS / columnCount(schema))
