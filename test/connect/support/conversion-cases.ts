@@ -79,6 +79,10 @@ function fieldTransform(): Given {
 
 const isMask = (transform: Given): boolean => transform['type']!.includes('Mask')
 
+// Unlike Kafka, Gregor rejects a record whose key shows a masked field.
+const keyFor = (transform: Given, key: string): string | null =>
+  transform['type']!.endsWith('MaskField$Value') ? null : key
+
 // Kafka leaves a field that exists only below the top level as it is. Gregor masks it, or rejects the record.
 const hiddenNames = (transform: Given): string[] =>
   (isMask(transform) ? transform['fields'] : transform['exclude'])?.split(',') ?? []
@@ -103,7 +107,8 @@ function structCase(): Case {
   const [key, value] = [envelope(schema), data.pick([envelope(schema), envelope(schema), null])]
   // Kafka cannot mask a tombstone, and it replaces a masked decimal with a zero that has the wrong scale.
   const differs = isMask(transform) && [key, value].some((text) => text === null || /Decimal|"payload":null/.test(text))
-  return differs || namesNestedField(transform, schema) ? structCase() : { ...base, key, value, transform }
+  if (differs || namesNestedField(transform, schema)) return structCase()
+  return { ...base, key: keyFor(transform, key), value, transform }
 }
 
 function schemalessCase(): Case {
@@ -113,7 +118,7 @@ function schemalessCase(): Case {
   const [key, value, transform] = [json(), json(), fieldTransform()]
   if (isMask(transform) && [key, value].includes('null')) return schemalessCase()
   if ([key, value].some((text) => namesNestedMember(transform, JSON.parse(text)))) return schemalessCase()
-  return { ...base, key, value, reader: plain, writer: plain, transform }
+  return { ...base, key: keyFor(transform, key), value, reader: plain, writer: plain, transform }
 }
 
 const routes = [

@@ -17,7 +17,8 @@ export interface Definition<Step> {
   readonly hidesValues?: (config: Config) => boolean
   /** Set if the result is not a form of the row, but something that the row describes. */
   readonly replacesRow?: true
-  readonly open: (config: Config) => Step
+  /** `keyFields` names the fields of which the connector's config makes one the whole key. */
+  readonly open: (config: Config, keyFields?: readonly string[]) => Step
 }
 
 export const replaceNullKey = {

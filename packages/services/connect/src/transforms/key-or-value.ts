@@ -18,8 +18,8 @@ export function forKeyAndValue({ className, open, ...rest }: PartTransform): Def
       return { ...record, keySchema: schema, key: value, ...(headers && { headers }) }
     }
   }
-  const forValue: typeof forKey = (config) => {
-    const change = open(config)
+  const forValue: typeof forKey = (config, keyFields) => {
+    const change = open(config, keyFields)
     return (record) => {
       const { schema, value } = change({ schema: record.valueSchema, value: record.value }, record)
       return { ...record, valueSchema: schema, value }

@@ -1,3 +1,4 @@
+import { isDeepStrictEqual } from 'node:util'
 import {
   decimalBytes,
   fieldOf,
@@ -18,6 +19,7 @@ import {
 import { javaFloatText } from '../values/java-text.ts'
 import { columnOf, isChangeEvent, isColumn, onRows } from './change-events.ts'
 import { replaceNullKey, similarFieldsKey } from './definition.ts'
+import { keyShows } from './key-leaks.ts'
 import type { PartTransform } from './key-or-value.ts'
 import { changeField } from './nested-fields.ts'
 import { onFields, withDefaults } from './structs.ts'
@@ -70,7 +72,7 @@ export const maskField: PartTransform = {
   ],
   namedFields: (config) => ({ fields: config.list('fields') }),
   hidesValues: () => true,
-  open(config) {
+  open(config, keyFields = []) {
     const names = config.list('fields')
     const columns = names.map(columnOf)
     const replacement = config.optional('replacement') || undefined
@@ -81,9 +83,16 @@ export const maskField: PartTransform = {
       if (mask !== undefined) return mask
       throw new RecordError(`The type of field ${name} cannot be masked${replacement ? ' with this replacement' : ''}.`)
     }
+    /** The values that have been replaced in the current record. */
+    let hidden: [name: string, value: Value][] = []
+    const hide = (field: TypedValue, name: string): Value => {
+      const mask = masked(field, name)
+      if (!isDeepStrictEqual(mask, field.value)) hidden.push([name, field.value])
+      return mask
+    }
     const maskAll = (wanted: readonly string[]) => (data: TypedValue) => {
       let { value } = data
-      for (const name of wanted) value = changeField({ ...data, value }, name, (one) => masked(one, name)) ?? value
+      for (const name of wanted) value = changeField({ ...data, value }, name, (one) => hide(one, name)) ?? value
       return { ...data, value }
     }
     const maskPlain = maskAll(names)
@@ -93,21 +102,34 @@ export const maskField: PartTransform = {
       (map) => map,
       (schema) => ({ schema, apply: (row) => withDefaults(schema, row, replacesNull) })
     )
-    return (data, { keySchema, key }) => {
-      if (data.value === null) return data
+    const maskData = (data: TypedValue, key: TypedValue): TypedValue => {
       if (!isChangeEvent(data)) return withMissingAsNull(maskPlain(fillDefaults(data)), names)
       for (const name of columns) {
-        const inKey = fieldOf(keySchema, key, name)
-        if (inKey && inKey.value !== masked(inKey, name))
-          throw new RecordError(`The column ${name} is part of the record's key, which would still show it.`)
+        const inKey = fieldOf(key.schema, key.value, name)
+        if (inKey && inKey.value !== masked(inKey, name)) throw shownByKey(name)
       }
       // A column can have the name of a field of the envelope, such as `source`.
       const rows = ['before', 'after'].flatMap((name) => fieldOf(data.schema, data.value, name) ?? [])
       const isInRow = (name: string) => rows.some((row) => fieldOf(row.schema, row.value, name))
       return maskAll(envelopeNames.filter((name) => !isInRow(name)))(maskRows(data))
     }
+    return (data, record) => {
+      if (data.value === null) return data
+      const key = { schema: record.keySchema, value: record.key }
+      hidden = []
+      const result = maskData(data, key)
+      // `MaskField$Key` is given the key itself.
+      const shown = data.value === key.value ? undefined : hidden.find((it) => keyShows(key, keyFields, it, result))
+      if (shown) throw shownByKey(shown[0])
+      return result
+    }
   }
 }
+
+const shownByKey = (name: string) =>
+  new RecordError(
+    `The field ${name} is part of the record's key, which would still show it. Choose another key, or mask the key first.`
+  )
 
 /** Kafka's transform adds the fields that a JSON object lacks. */
 function withMissingAsNull({ schema, value }: TypedValue, names: readonly string[]): TypedValue {

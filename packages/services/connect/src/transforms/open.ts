@@ -9,11 +9,16 @@ export function openSteps({ given }: Config) {
   const predicates = new Map(
     membersOf(predicateFamily, given).map(({ alias, definition, config }) => [alias, definition!.open(config)])
   )
-  return membersOf(transformFamily, given).map((member) => {
+  const members = membersOf(transformFamily, given)
+  const keyFields = members
+    .filter(({ definition }) => definition!.className.endsWith('ExtractField$Key'))
+    .map(({ config }) => config.string('field'))
+    .concat(given.get('key.field')?.trim() ?? [])
+  return members.map((member) => {
     const { definition, config } = member
     const [selects, isNegated] = [predicates.get(config.optional('predicate') ?? ''), config.boolean('negate')]
     const isSelected = (record: ConnectRecord): boolean => selects?.(record) !== isNegated
-    return { ...member, transform: definition!.open(config), isSelected }
+    return { ...member, transform: definition!.open(config, keyFields), isSelected }
   })
 }
 

@@ -61,6 +61,39 @@ test.each<[Given, ConnectRecord, string]>([
   expect(() => apply(transform, record)).toThrow(message)
 })
 
+describe('a masked field of a plain record', () => {
+  const steps = {
+    toKey: { type: 'ValueToKey', fields: 'pin' },
+    extract: { type: 'ExtractField$Key', field: 'pin' },
+    maskKey: { type: 'MaskField$Key', fields: 'pin' },
+    mask: mask('pin,user.email')
+  }
+  const keys = Object.entries(steps).flatMap(([alias, step]) =>
+    Object.entries(step).map(([name, value]) => [`transforms.${alias}.${name}`, value])
+  )
+  function keyAfter(transforms: string, key: string, more: Given = {}): string {
+    const record = untyped('{"pin":12,"user":{"email":"ann@example.com"},"login":"ann-1990"}')
+    const chain = openTransforms(configWith({ ...Object.fromEntries(keys), transforms, ...more }))
+    return plainJson(null, chain({ ...record, keySchema: null, key: parseBytes(Buffer.from(key)) })!.key)
+  }
+
+  test.each<[string, string, Given]>([
+    ['toKey,mask', 'null', {}],
+    ['toKey,extract,mask', 'null', {}],
+    ['mask', '12', { 'key.field': 'pin' }],
+    ['mask', '{"email":"ann@example.com"}', { 'key.field': 'user' }],
+    ['mask', '"ann@example.com"', {}]
+  ])('is refused after %s with the key %s', (transforms, key, more) => {
+    expect(() => keyAfter(transforms, key, more)).toThrow("part of the record's key")
+  })
+
+  test('passes if the key is masked first, or equals it by chance', () => {
+    expect(keyAfter('toKey,maskKey,mask', 'null')).toBe('{"pin":0}')
+    expect(keyAfter('mask', '12', { 'key.field': 'id' })).toBe('12')
+    expect(keyAfter('mask', '{"id":12}')).toBe('{"id":12}')
+  })
+})
+
 test('a masked key is not repeated in the headers of a key change', () => {
   const headers = [{ key: '__debezium.oldkey', value: Buffer.from('{"id":"2"}') }]
   const chain = openTransforms(configOf({ type: 'MaskField$Key', fields: 'id' }))
