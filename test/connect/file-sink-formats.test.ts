@@ -377,7 +377,7 @@ describe('CSV', () => {
     const [plain, single, all] = await readInPython(paths)
     expect(plain!.columns['=name']).toEqual(['=1+1', 'a;"b"\nc'])
     expect(String(gunzipSync(readFileSync(paths[0]!)))).toMatch(/^=name,n,zip,more\r\n=1\+1,-1.5,01234,\r\n/)
-    expect(single!.columns).toEqual({ a: [null, '1'] })
+    expect(single!.columns).toEqual({ a: [null, '1'], __gregor_empty: [null, null] })
     for (const name of ['long', 'date', 'instant', 'local', 'price'])
       expect(all!.columns[name]![0]).toBe(columns[name]![3])
   })

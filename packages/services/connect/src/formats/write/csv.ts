@@ -1,9 +1,9 @@
 import { spreadsheetText } from '@gregor/base/format'
 import { stringify } from 'csv-stringify/sync'
-import { isDebeziumTime, isTextDecimal, type Schema, type Value } from '@gregor/data'
+import { type Field, isDebeziumTime, isTextDecimal, type Schema, type Value } from '@gregor/data'
 import { logicalText, plainJson, textOf } from '../../values/plain-json.ts'
 import type { FileFormat } from './format.ts'
-import { tableOf, tableRow } from './table.ts'
+import { type Table, tableOf, tableRow } from './table.ts'
 
 interface CsvSettings {
   readonly delimiter: string
@@ -12,6 +12,12 @@ interface CsvSettings {
 
 const DECIMAL = /^-?\d+(?:\.\d+)?$/
 const TIME = /^\d[\d:.TZ+-]*$/
+const filler: Field = { name: '__gregor_empty', schema: { type: 'string', optional: true } }
+
+async function hasNull(chunks: Table['chunks']): Promise<boolean> {
+  for await (const chunk of chunks) if (chunk.some((row) => row[0] === null)) return true
+  return false
+}
 
 /** Writes RFC 4180 CSV with a header row. A null is an empty cell, and an empty string is a pair of quotes. */
 export function csvFormat({ delimiter, isForSpreadsheets }: CsvSettings): FileFormat {
@@ -35,14 +41,15 @@ export function csvFormat({ delimiter, isForSpreadsheets }: CsvSettings): FileFo
     },
     async *encode(rows) {
       const { schema, chunks } = await tableOf(rows, false)
-      const cells = schema.fields.map((field) => cellOf(field.schema))
-      // Readers skip an empty line, so if there is only one column, a null is written like an empty string.
-      const absent = cells.length === 1 ? '' : null
+      // A null in the only column would be an empty line, which many readers skip.
+      const fields = schema.fields.length === 1 && (await hasNull(chunks)) ? [...schema.fields, filler] : schema.fields
+      if (fields !== schema.fields) rows.onColumns?.({ ...schema, fields })
+      const cells = fields.map((field) => cellOf(field.schema))
       // Excel recognizes UTF-8 only if the file starts with a byte order mark.
-      yield Buffer.from((isForSpreadsheets ? '\ufeff' : '') + lines([schema.fields.map(({ name }) => protect(name))]))
+      yield Buffer.from((isForSpreadsheets ? '\ufeff' : '') + lines([fields.map(({ name }) => protect(name))]))
       for await (const chunk of chunks) {
         yield Buffer.from(
-          lines(chunk.map((row) => cells.map((cell, at) => (row[at] === null ? absent : cell(row[at]!)))))
+          lines(chunk.map((row) => cells.map((cell, at) => ((row[at] ?? null) === null ? null : cell(row[at]!)))))
         )
       }
     }

@@ -14,7 +14,7 @@ import type { Row, Rows } from './format.ts'
 import { padded, widened } from './known-columns.ts'
 import { placed } from './shapes.ts'
 
-/** Rows that have been converted to one schema. */
+/** Rows that have been converted to one schema. They can be read more than once. */
 export interface Table {
   readonly schema: StructSchema
   readonly chunks: AsyncIterable<readonly (readonly Value[])[]>
@@ -110,12 +110,12 @@ export async function tableOf(rows: Rows, isTyped = true): Promise<Table> {
     const value = schemaless(hasColumns ? row.value : new Map([[VALUE, row.value]]))
     return via ? projectionOf(via)(value) : value
   }
-  async function* chunks(): Table['chunks'] {
+  async function* chunks(): AsyncGenerator<Value[][]> {
     const step = Math.ceil(CHUNK_CELLS / columnCount(schema))
     for await (const chunk of rows.chunks())
       for (let at = 0; at < chunk.length; at += step) yield chunk.slice(at, at + step).map(convert) as Value[][]
   }
-  return { schema, chunks: chunks() }
+  return { schema, chunks: { [Symbol.asyncIterator]: chunks } }
 }
 
 export function columnCount(schema: Schema): number {

@@ -213,3 +213,18 @@ describe('directories', () => {
     expect(world.rejected).toEqual([expect.stringContaining('255 bytes')])
   })
 })
+
+test('a CSV file with one column tells a null from an empty string, and has no empty line', async () => {
+  const world = new World()
+  const { write, writer } = await world.start({ format: 'csv' })
+  let offset = 0
+  for (const values of [[''], ['', null], ['x']]) {
+    await write(values.map((a) => recordOf(offset++, { value: new Map([['a', a]]) })))
+    await writer.flush()
+  }
+  expect([...world.files.values()].map(String)).toEqual([
+    'a\r\n""\r\n',
+    'a,__gregor_empty\r\n"",\r\n,\r\n',
+    'a,__gregor_empty\r\nx,\r\n'
+  ])
+})
