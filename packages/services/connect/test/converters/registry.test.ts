@@ -345,9 +345,9 @@ describe('Protobuf', () => {
       return [numbers.join(), (old.value as Value[])[1]]
     }
     await write({ a: 'int32', b: 'string', c: 'string', t: 'Timestamp' }, [1, 'b', 'c', 4])
-    expect(await write({ a: 'int64', c: 'string' }, [1, 'c'])).toEqual(['a = 1,c = 3', [1, null, 'c', null]])
+    expect(await write({ a: 'int64', c: 'string' }, [1, 'c'])).toEqual(['a = 5,c = 3', [null, null, 'c', null]])
     expect(await write({ d: 'string', c: 'float64', t: 'MicroTimestamp' }, ['d', 0.5, 4000])).toEqual([
-      'd = 5,c = 6,t = 7',
+      'd = 6,c = 7,t = 8',
       [null, null, null, null]
     ])
     await write({ a: 'int32', b: 'string', c: 'string', t: 'Timestamp' }, [1, 'b', 'c', 4])

@@ -46,7 +46,7 @@ function messageOf({ type }: Field, [{ messages }, file]: Placed): Placed | unde
 function isSameType(...both: (readonly [Field, Placed])[]): boolean {
   const [a, b] = both.map(([field, placed]) => ({
     isRepeated: field.label === 'repeated',
-    type: messageOf(field, placed) ? 'message' : field.type.replace(/^\./, '').replace(/^int32$/, 'int64'),
+    type: messageOf(field, placed) ? 'message' : field.type.replace(/^\./, ''),
     // Debezium's times are integers, and only their names give the unit.
     time: field.options.flatMap(({ value }) => textsOf(value)).find((text) => text.startsWith('io.debezium.time.'))
   }))
