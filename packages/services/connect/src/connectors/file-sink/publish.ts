@@ -25,7 +25,7 @@ interface Upload {
 /** What one call of `publish` has to write. */
 interface Work {
   readonly state: SinkContext['state']
-  /** Whether a topic's files are made to be read as one table. */
+  /** Whether a file gets the columns of its topic's earlier files. Lead files are written either way. */
   readonly sharesColumns: boolean
   readonly uploads: Upload[]
   readonly leadFiles: Map<string, { readonly schema: StructSchema; readonly format: FileSet['format'] }>
@@ -98,16 +98,15 @@ async function encode(set: FileSet, work: Work): Promise<Pick<Plan, 'format' | '
 /** Encodes a file with the columns of its topic's earlier files, and adds its own columns to them. */
 async function encodeFile(open: OpenFile, { format }: FileSet, work: Work): ReturnType<OpenFile['encode']> {
   const { path } = open
-  const [key, isShared] = [columnsKeyOf(path), work.sharesColumns && !path.endsWith(TOMBSTONES_EXTENSION)]
+  const [key, isShared] = [columnsKeyOf(path), !path.endsWith(TOMBSTONES_EXTENSION)]
   const stored = isShared ? work.state.get(key) : undefined
   let columns = stored === undefined ? undefined : (JSON.parse(stored) as TopicColumns)
   const onColumns = (own: StructSchema): void => void (columns = withFile(columns, path, own))
-  const result = await open
-    .encode(format, isShared ? { known: columns?.schema, onColumns } : {})
-    .catch((cause: unknown) => {
-      // This must not be a RecordError, because the runtime would then pass the same records to the writer again.
-      throw new Error(`Cannot encode ${path} in the spool on the broker's disk: ${asError(cause).message}`, { cause })
-    })
+  const known = work.sharesColumns ? columns?.schema : undefined
+  const result = await open.encode(format, isShared ? { known, onColumns } : {}).catch((cause: unknown) => {
+    // This must not be a RecordError, because the runtime would then pass the same records to the writer again.
+    throw new Error(`Cannot encode ${path} in the spool on the broker's disk: ${asError(cause).message}`, { cause })
+  })
   if (columns === undefined) return result
   const text = JSON.stringify(columns)
   if (text !== stored) await work.state.put(new Map([[key, text]]))

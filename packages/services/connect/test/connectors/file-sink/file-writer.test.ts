@@ -228,3 +228,19 @@ test('a CSV file with one column tells a null from an empty string, and has no e
     'a,__gregor_empty\r\nx,\r\n'
   ])
 })
+
+test('with schema.compatibility=NONE, a changed type adds a lead file and leaves the objects as they are', async () => {
+  const config = { 'flush.size': '1', 'format.class': 'io.confluent.connect.s3.format.avro.AvroFormat' }
+  const recordWith = (offset: number, type: 'int32' | 'float64', value: number) =>
+    recordOf(offset, {
+      valueSchema: { type: 'struct', optional: false, fields: [{ name: 'n', schema: { type, optional: false } }] },
+      value: [value]
+    })
+  const [both, alone] = [new World(), new World()]
+  await (await both.start(config)).write([recordWith(0, 'int32', 10), recordWith(1, 'float64', 10.75)])
+  await (await alone.start(config)).write([recordWith(1, 'float64', 10.75)])
+  const [lead, , last] = [...both.files.keys()].sort()
+  expect(lead).toBe('orders/partition=0/+columns+999998.avro')
+  expect(String(both.files.get(lead!))).toContain('"double"')
+  expect(both.files.get(last!)).toEqual(alone.files.get(last!))
+})
