@@ -34,13 +34,13 @@ const storedInstant: TimeLogical = {
 
 /**
  * Returns the schema with which Parquet and Avro store a value that has no nested columns, and the conversion to it. A
- * decimal becomes its unscaled bigint.
+ * decimal becomes its unscaled bigint. `field` is named if the conversion fails.
  */
-export function storageOf(schema: Schema): { readonly stored: Schema; readonly convert: Convert } {
+export function storageOf(schema: Schema, field?: string): { readonly stored: Schema; readonly convert: Convert } {
   const resolved = (logical: Logical, problem: string) => {
     const stored: Schema = { type: 'int64', optional: true, logical }
     const onMismatch = (): never => {
-      throw new RecordError(problem)
+      throw new RecordError(field === undefined ? problem : `The value of ${field} does not fit its column. ${problem}`)
     }
     return { stored, convert: resolver(schema, stored, { onMismatch }) }
   }

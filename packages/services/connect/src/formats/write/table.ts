@@ -69,7 +69,7 @@ function compilePresentCheck(schema: Schema, name: string): (value: Value) => un
     const check = compileCheck(schema.items, name)
     return (value) => (value as Value[]).forEach((item) => check(item))
   }
-  if (schema.type !== 'map') return storageOf(schema).convert
+  if (schema.type !== 'map') return storageOf(schema, name).convert
   const [checkKey, checkItem] = [compileCheck(schema.keys, name, false), compileCheck(schema.values, name)]
   return (value) => {
     for (const [key, item] of value as Map<Value, Value>) {

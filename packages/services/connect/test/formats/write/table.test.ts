@@ -1,8 +1,8 @@
 import { describe, expect, test } from '@jest/globals'
-import { parseBytes, type Schema, type StructSchema, type Value } from '@gregor/data'
+import { parseBytes, type Schema, type StructSchema, textDecimalSchema, type Value } from '@gregor/data'
 import type { Row } from '../../../src/formats/write/index.ts'
 import { widened } from '../../../src/formats/write/known-columns.ts'
-import { tableOf } from '../../../src/formats/write/table.ts'
+import { tableOf, typedRow } from '../../../src/formats/write/table.ts'
 import { plainJson } from '../../../src/values/plain-json.ts'
 
 /** Each row is an object with a single key. There are `keys` distinct keys in total. */
@@ -52,7 +52,8 @@ describe('a field whose shape changes', () => {
       const table = await tableOf({ schemas: [...new Set(rows.map(({ schema }) => schema))], chunks, known })
       known = widened(known, table.schema) as StructSchema
       result = []
-      for await (const chunk of table.chunks) result.push(...chunk.map((row) => JSON.parse(plainJson(table.schema, row))))
+      for await (const chunk of table.chunks)
+        result.push(...chunk.map((row) => JSON.parse(plainJson(table.schema, row))))
     }
     return result
   }
@@ -90,4 +91,11 @@ describe('a field whose shape changes', () => {
   ])('from %s to %s keeps the first shape', async (first, second, expected) => {
     expect(await lastOf([json(first)], [json(second)])).toEqual([expected])
   })
+})
+
+test('names the column that cannot store a value', () => {
+  const fields = [{ name: 'price', schema: textDecimalSchema({ precision: 10, scale: 2 }, true) }]
+  expect(() => typedRow({ schema: { type: 'struct', optional: false, fields }, value: ['NaN'] })).toThrow(
+    'The value of price does not fit its column'
+  )
 })
