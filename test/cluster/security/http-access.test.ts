@@ -97,6 +97,7 @@ function byCertificate(user: string): HttpOptions {
 
 const ofConsole = { 'x-gregor-console': '1' }
 const health = ['GET /healthz', 'GET /readyz', 'GET /caught-up', 'GET /in-sync']
+const connectHealth = 'GET /connect/health'
 const loginPage = [
   'GET /',
   'GET /console/',
@@ -112,10 +113,10 @@ async function allRoutes(): Promise<Route[]> {
 
 /** The routes that respond to a client without a login. A new entry must disclose no topic, group or user. */
 test.each<[string, () => number, string[]]>([
-  ['admin.port', () => cluster.layout.brokers[0]!.adminPort, ['GET /metrics', ...health, ...loginPage]],
-  ['schema.registry.port', () => ports[3]!, [...health, ...loginPage]],
-  ['rest.port', () => ports[4]!, [...health, ...loginPage]],
-  ['connect.port', () => ports[5]!, health],
+  ['admin.port', () => cluster.layout.brokers[0]!.adminPort, ['GET /metrics', ...health, connectHealth, ...loginPage]],
+  ['schema.registry.port', () => ports[3]!, [...health, connectHealth, ...loginPage]],
+  ['rest.port', () => ports[4]!, [...health, connectHealth, ...loginPage]],
+  ['connect.port', () => ports[5]!, [...health, connectHealth]],
   ['the admin port with http.enable=false', () => cluster.layout.brokers[1]!.adminPort, ['GET /metrics', ...health]]
 ])('%s serves only the listed routes without a login', async (_, portOf, expected) => {
   const routes = await allRoutes()
@@ -128,7 +129,7 @@ test.each<[string, () => number, string[]]>([
   expect(open).toEqual(expected)
   // A route that responds with 404 above may still be open for another input.
   const forGuests = routes.filter(({ access }) => access === 'guests').map(({ method, path }) => `${method} ${path}`)
-  expect(forGuests).toEqual(['GET /metrics', ...health, ...loginPage])
+  expect(forGuests).toEqual(['GET /metrics', ...health, connectHealth, ...loginPage])
 })
 
 test.each(['//metrics', '/metrics/', '/%6detrics'])('%s does not lead to the metrics', async (path) => {
