@@ -232,6 +232,6 @@ test('lists a table whose rows a transform drops, and one that is gone', async (
   await until('the offsets are stored', isListed)
   expect((await verify('picky')).tables).toMatchObject([
     { table: 'src.east', verdict: 'unknown', reason: expect.stringContaining('A transform of the sink drops') },
-    { table: 'src.west', target: 'west', verdict: 'unknown', reason: expect.stringContaining('was dropped') }
+    { table: 'src.west', target: 'west', verdict: 'gone', reason: expect.stringContaining('was dropped') }
   ])
 })

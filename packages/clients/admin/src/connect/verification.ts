@@ -22,9 +22,10 @@ export interface TableVerification extends RowDifferences {
   readonly target: string | null
   /**
    * A copy is `behind` if it differs and its connectors do not advance. It is `partial` if no difference was found but
-   * some rows or columns could not be compared, and `unknown` if none could.
+   * some rows or columns could not be compared, and `unknown` if none could. If its table was dropped or renamed, it is
+   * `gone`.
    */
-  readonly verdict: 'equal' | 'partial' | 'different' | 'behind' | 'unknown'
+  readonly verdict: 'equal' | 'partial' | 'different' | 'behind' | 'unknown' | 'gone'
   readonly reason: string | null
   readonly sourceRows: number | null
   readonly targetRows: number | null

@@ -50,7 +50,8 @@ export async function verifyConnector(request: HttpRequest): Promise<HttpRespons
       : `No database sink of this cluster reads a topic that ${name} has written to`
     throw new HttpError(409, `${gap}, so there is nothing to compare.`)
   }
-  const isEqual = tables.every(({ verdict }) => verdict === 'equal')
+  const verdicts = tables.map(({ verdict }) => verdict).filter((verdict) => verdict !== 'gone')
+  const isEqual = verdicts.length > 0 && verdicts.every((verdict) => verdict === 'equal')
   return json({ name, isEqual, tables } satisfies Verification)
 }
 

@@ -73,7 +73,8 @@ export async function verifySink(
       const { behind: _, ...counts } = outcome
       results.push({ ...names, ...verdictOf(outcome, gaps), ...counts, skippedColumns })
     } catch (error) {
-      results.push({ ...names, verdict: 'unknown', reason: asError(error).message, ...nothingCompared })
+      const verdict = source.gone.some((table) => fullName(table) === name) ? 'gone' : 'unknown'
+      results.push({ ...names, verdict, reason: asError(error).message, ...nothingCompared })
     }
   }
   return results
