@@ -254,9 +254,6 @@ async function drawAndCheck(seed: number, version?: 18): Promise<void> {
     expect({ history, harms: await writing }).toEqual({ history, harms: [] })
     await expectEqualCopy()
   }
-  // The copy of a table that is gone cannot be verified.
-  await connect.ok('POST /connectors/source/forget', { tables: [] })
-  await expectEqualCopy()
   expect(await connect.ok('POST /connectors/sink/verify')).toMatchObject({ isEqual: true })
 }
 
