@@ -114,3 +114,24 @@ test('a second source cannot use the replication slot of the first source', asyn
   })
   expect((await connect.send('PUT /connectors/source/config', first)).status).toBe(200)
 })
+
+test('text that looks like the placeholder for an unchanged large value is copied', async () => {
+  const text = '__debezium_unavailable_value'
+  await postgres.query(`CREATE TABLE src.notes (id int PRIMARY KEY, note text, tags text[]);
+    INSERT INTO src.notes VALUES (1, 'a', '{a}'), (2, '${text}', '{${text}}')`)
+  await connect.create('notes', {
+    'connector.class': 'database-sink',
+    topics: 'db.src.notes',
+    'connection.url': postgres.url,
+    'connection.user': 'sink',
+    'connection.password': databasePassword,
+    ...automatic,
+    ...upserts
+  })
+  const read = (table: string) => postgres.query(`SELECT * FROM ${table} ORDER BY id`).catch(() => [])
+  await until('the rows are copied', async () => (await read('db_src_notes')).length === 2)
+  await postgres.query(`UPDATE src.notes SET note = '${text}' WHERE id = 1; UPDATE src.notes SET id = 3 WHERE id = 2;
+    INSERT INTO src.notes VALUES (4, 'last', '{}')`)
+  await until('the changes are copied', async () => JSON.stringify(await read('db_src_notes')).includes('last'))
+  expect(await read('db_src_notes')).toEqual(await read('src.notes'))
+})

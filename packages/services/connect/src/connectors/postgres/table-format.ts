@@ -1,6 +1,7 @@
 import { RecordError, type StructSchema, type Value } from '@gregor/data'
+import { placeholderTest } from '@gregor/data/debezium'
 import type { Config, ConnectRecord, Header } from '../../kit/index.ts'
-import { NEWER_HEADER, UNAVAILABLE_HEADER } from '../../values/large-value-headers.ts'
+import { LITERAL_HEADER, NEWER_HEADER, UNAVAILABLE_HEADER } from '../../values/large-value-headers.ts'
 import { plainJson } from '../../values/plain-json.ts'
 import { columnMasksOf } from './column-masks.ts'
 import { envelopeSchema, FORMAT_VERSION, type RowEvent } from './envelope.ts'
@@ -32,12 +33,14 @@ export class TableFormat {
   readonly #isChosen: readonly boolean[]
   readonly #keys: RowForm | undefined
   readonly #rows: RowForm
+  readonly #isPlaceholder: (value: Value) => boolean
 
   constructor(config: Config, shape: TableShape) {
     this.shape = shape
     this.#prefix = config.string('topic.prefix')
     this.#database = config.string('database.dbname')
     this.#hasTombstones = config.boolean('tombstones.on.delete')
+    this.#isPlaceholder = placeholderTest(config.string('unavailable.value.placeholder'))
     const hasColumn = filterOf(config, 'column')
     const qualified = ({ name }: { name: string }) => `${fullName(shape)}.${name}`
     const key = messageKeyOf(config, shape)
@@ -126,7 +129,7 @@ export class TableFormat {
     const [deleted, created] = [this.#delete(before, event), this.#record('c', null, after, event)]
     return [
       ...deleted.map((record) => ({ ...record, headers: header('__debezium.newkey', created) })),
-      { ...created, headers: header('__debezium.oldkey', deleted[0]!) }
+      { ...created, headers: [...(created.headers ?? []), ...header('__debezium.oldkey', deleted[0]!)] }
     ]
   }
 
@@ -150,9 +153,17 @@ export class TableFormat {
     const [valueSchema, old, current] = this.#rows.convert(before, after)
     const { now } = event
     const value = [old, current, this.#source(event), null, op, now.ms, now.us, now.ns]
-    const record = { topic: this.#topic, keySchema, key, valueSchema, value }
+    const plain = { topic: this.#topic, keySchema, key, valueSchema, value }
+    const values = current as Value[] | null
+    const record = values?.some(this.#isPlaceholder) ? { ...plain, headers: this.#literalsIn(after!, values) } : plain
     // Without a key, only a single partition keeps the changes of a row in order.
     return this.#keys ? record : { ...record, partition: 0 }
+  }
+
+  #literalsIn(row: Tuple, values: readonly Value[]): Header[] {
+    const fields = this.#fields.filter(({ index }, at) => row[index] !== undefined && this.#isPlaceholder(values[at]!))
+    const names = fields.map(({ name }) => name)
+    return listHeader(LITERAL_HEADER, names)
   }
 
   #source({ provenance, lsn, mark }: RowEvent): Value {

@@ -1,7 +1,7 @@
 import { entryOf, LruMap } from '@gregor/base'
 import { fieldOf, RecordError, type Schema, type Value } from '@gregor/data'
 import { isStaleKey, type ReadHeaders, readOfHeaders, type SinkRecord } from '../../../kit/index.ts'
-import { unavailableColumns } from '../../../values/large-value-headers.ts'
+import { literalColumns, unavailableColumns } from '../../../values/large-value-headers.ts'
 import type { Settings } from '../config/settings.ts'
 import type { TableName } from '../database.ts'
 import type { Feed } from '../facts.ts'
@@ -22,6 +22,8 @@ export interface Change {
   readonly offset: number
   /** The fields whose large values the source could not read. A later record has them. */
   readonly unavailable?: readonly unknown[] | undefined
+  /** The names of the fields whose values only look like placeholders. */
+  readonly literal?: readonly unknown[] | undefined
 }
 
 export const isWrite = ({ action }: Change): boolean => action === 'create' || action === 'write'
@@ -187,7 +189,8 @@ export class ChangeReader {
       feed: route.feeds.feedOf(record, read, isEnvelope),
       read,
       offset,
-      unavailable: unavailableColumns(record)
+      unavailable: unavailableColumns(record),
+      literal: literalColumns(record)
     }
   }
 

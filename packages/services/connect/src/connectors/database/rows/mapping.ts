@@ -81,7 +81,7 @@ export class Mapping {
   }
 
   /** The caller has already checked that any field with no matching column is null. */
-  map({ action, values, unavailable }: Change): MappedRow {
+  map({ action, values, unavailable, literal }: Change): MappedRow {
     const row = this.#empty.slice()
     let isPartial = false
     let index = 0
@@ -94,7 +94,8 @@ export class Mapping {
         if (encode === undefined) continue
         if (!isKey && unavailable?.includes(this.#shape.fields[index]!.name)) isPartial = true
         else if (value === null) row[this.#targets[index]!] = null
-        else if (isKey || !this.#isPlaceholder(value)) row[this.#targets[index]!] = encode(value)
+        else if (isKey || !this.#isPlaceholder(value) || literal?.includes(this.#shape.fields[index]!.name))
+          row[this.#targets[index]!] = encode(value)
         else if (action === 'create' && this.#isUpsert) throw new RecordError(VALUE_OF_OTHER_KEY)
         else isPartial = true
       }
