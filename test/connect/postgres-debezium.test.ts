@@ -112,6 +112,8 @@ function linesOf(records: readonly RawRecord[]): string[] {
   let table = ''
   let isStreaming = false
   return records.flatMap(({ key, value, headers }) => {
+    // Only Gregor deletes the keys that a truncate has removed, and it does so in the background.
+    if ('__gregor.stale' in headers) return []
     const parsed = parse(value) as { payload: Envelope } | null
     if (parsed) {
       const { source, op } = parsed.payload
