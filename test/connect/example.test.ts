@@ -35,11 +35,13 @@ test('database-to-lake: changes flow through a view into a second table and into
     expect(name).toMatch(/^country_revenue\/.*country_revenue\+0\+0+\./)
     const file = new Uint8Array(await readFile(join(root, name))).buffer
     const rows = await parquetReadObjects({ file })
-    expect(rows.map(({ country, purchases, cents }) => [country, typeof purchases, typeof cents])).toContainEqual([
-      expect.stringMatching(/^[A-Z]{2}$/),
-      'bigint',
-      'bigint'
+    // The view's JSON has no schema, so its numbers are stored as doubles.
+    const kinds = rows.map(({ country, purchases, cents }) => [
+      country,
+      Number.isInteger(purchases),
+      Number.isInteger(cents)
     ])
+    expect(kinds).toContainEqual([expect.stringMatching(/^[A-Z]{2}$/), true, true])
     // After Ctrl-C, the example waits only 30 seconds for the second table, which may not be long enough for the sink
     // to start.
     await until('the second table has rows', () => /^[A-Z]{2} +\d+\.\d\d/m.test(example.output()))
