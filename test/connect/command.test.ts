@@ -146,3 +146,18 @@ test('reads a table again when a paused source is resumed, and tells a topic tha
   expect(stdout.match(/(?<="op":")\w/g)).toEqual(['r', 'd', 't'])
   expect((await gregor('topics list')).stdout).not.toContain('again.public.unused')
 })
+
+test('shows a dropped table as gone until it is forgotten', async () => {
+  await postgres.query('CREATE TABLE brief (id int PRIMARY KEY); INSERT INTO brief VALUES (1)')
+  expect(await gregor('connectors create tidy --file -', sourceConfig('tidy'))).toMatchObject({ code: 0 })
+  const described = async () => (await gregor('connectors describe tidy')).stdout
+  await until('the table is read', async () => /public\.brief +streaming/.test(await described()))
+  await postgres.query('DROP TABLE brief')
+  await until('the table is gone', async () => /public\.brief +gone/.test(await described()))
+  await until('that is stored', async () =>
+    (await gregor('connectors offsets show tidy --json')).stdout.includes('"gone"')
+  )
+  expect(await gregor('connectors forget tidy public.brief')).toMatchObject({ code: 0 })
+  await until('the source runs again', async () => /public\.t +streaming/.test(await described()))
+  expect(await described()).not.toMatch(/^ +public\.brief/m)
+})

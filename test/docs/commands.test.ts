@@ -21,6 +21,7 @@ const elsewhere: Readonly<Record<string, { readonly why: string; readonly by: st
   monitoring: { why: 'needs Docker', by: 'test/observability' },
   acls: { why: 'needs brokers with an authorizer', by: 'test/cluster/security/acls.test.ts' },
   logins: { why: 'needs a cluster at which clients log in', by: 'test/interop/sasl.test.ts' },
+  postgres: { why: 'needs a Postgres source', by: 'test/connect/command.test.ts' },
   bucket: { why: 'needs a bucket', by: 'test/tier/commands.test.ts' },
   'kafka-host': { why: 'needs Apache Kafka data directories', by: 'test/interop/migrate.test.ts' },
   simulator: { why: 'takes minutes to an hour', by: '.ci/full' },
