@@ -7,6 +7,7 @@ import { compileCodec } from '@gregor/schemas/engine'
 import { planQuery } from '../../src/continuous/plan/plan-query.ts'
 import { savedState } from '../../src/continuous/run/checkpoint.ts'
 import { withInference } from '../../src/continuous/upgrade/inference.ts'
+import { movesOf } from '../../src/continuous/upgrade/mapping.ts'
 import { inArrivalOrder } from '../../src/continuous/upgrade/migrate.ts'
 import { migrationOf } from '../../src/continuous/upgrade/needs.ts'
 import { rekeyingSelect } from '../../src/continuous/upgrade/record-keys.ts'
@@ -143,3 +144,16 @@ test.each([
     expect([keysOf(true), keysOf(false)]).toEqual([deleted, written.toSorted()])
   }
 )
+
+// Release 0.3.0 kept the versions of a view's as-of join as a stream still keeps them.
+test.each([
+  ['view', 'right_rows'],
+  ['stream', 'versions']
+] as const)('the saved versions of an as-of join have a place in a %s', async (kind, purpose) => {
+  const joined = 'SELECT a.g, b.v FROM a ASOF JOIN b ON a.g = b.g AND a.t >= b.t'
+  const select = kind === 'view' ? `SELECT g, sum(v) FROM (${joined}) GROUP BY ALL` : joined
+  const earlier = await planQuery(db, { kind: 'stream', select: joined }, tables)
+  const saved = [{ ...savedState(earlier.state, []).state[0]!, rows: 1 }]
+  const moves = movesOf({ kind, select }, await planQuery(db, { kind, select }, tables), saved)
+  expect(moves.ok ? moves.value.map(({ to }) => to?.name.replace(/^state_\d+_/, '')) : moves.error).toEqual([purpose])
+})

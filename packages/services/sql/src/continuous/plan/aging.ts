@@ -12,6 +12,8 @@ export interface Aging {
   readonly twin?: { readonly id: Id; readonly micros: number }
   /** Set if a row stays in memory until another replaces it, so that its time says nothing about the watermark. */
   readonly staysWhileValid?: boolean
+  /** For such rows, the columns that the versions of one row share, and their time. */
+  readonly versionKey?: readonly Id[]
   /** Returns the condition under which a row is behind the TIMESTAMP `limit`. */
   readonly isBehind: (limit: string) => string
 }

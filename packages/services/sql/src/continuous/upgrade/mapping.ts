@@ -1,7 +1,6 @@
 /** Decides which of today's state tables gets the rows of each table that release 0.3.0 saved. */
 import { isDeepStrictEqual } from 'node:util'
 import { err, ok, type Result } from '@gregor/base'
-import { idsIn } from '../../syntax/analysis/ids.ts'
 import type { Plan, StateTable } from '../plan/plan.ts'
 import type { QueryConfig } from '../query-config.ts'
 import { type Checkpoint, layoutOf, type TableLayout } from '../run/checkpoint.ts'
@@ -74,9 +73,9 @@ const fits = (table: StateTable, { name, types, key }: Saved): boolean =>
 
 function savedAs({ name }: Saved, { columns, key, aging }: StateTable): StateTable {
   const table = { name, columns, key, changedKeys: '' }
-  if (purposeOf(table) !== 'versions') return table
-  // Versions had no row id. Their key was the join key and the time, which are also what makes a version age.
-  const ids = idsIn(aging?.isBehind('NULL') ?? '')
+  const ids = aging?.versionKey
+  if (purposeOf(table) !== 'versions' || ids === undefined) return table
+  // A view's versions had no row id. Their key was the join key and the time, as a stream's still is.
   const own = columns.slice(1)
   const first = own.filter((column) => ids.includes(column.name))
   return { ...table, columns: [...new Set([...first, ...own])], key: first.map((column) => column.name) }

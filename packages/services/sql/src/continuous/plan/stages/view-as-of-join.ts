@@ -1,3 +1,4 @@
+import { idsIn } from '../../../syntax/analysis/ids.ts'
 import type { Id } from '../../../syntax/analysis/relation.ts'
 import { plus } from '../../../syntax/window-sql.ts'
 import { type Aging, agingAfter, diskTableOf } from '../aging.ts'
@@ -52,7 +53,7 @@ function whenSuperseded(plan: PlanBuilder, { keys, rightTime }: Versions, delay:
     return `${rightTime} < (SELECT max(__time)
       FROM (SELECT ${own.join(', ')} FROM (FROM ${rowsInMemory(table)} UNION ALL FROM ${diskTableOf(table.name)})) WHERE ${isEarlier.join(' AND ')})`
   }
-  return { times: [rightTime], staysWhileValid: true, isBehind }
+  return { times: [rightTime], staysWhileValid: true, versionKey: idsIn(...keys, rightTime), isBehind }
 }
 
 function flowOf(
