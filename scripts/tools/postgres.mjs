@@ -139,6 +139,8 @@ async function startServer(freePorts, programs, initialize, isStandby = false) {
         standby.configure({
           primary_conninfo: primary,
           primary_slot_name: slot,
+          // A primary that was recovered to a moment has this turned off.
+          hot_standby: 'on',
           ...(syncsSlots && { hot_standby_feedback: 'on', sync_replication_slots: 'on' })
         })
       }
