@@ -207,7 +207,10 @@ async function faultsOfCopy(mark: number): Promise<unknown[]> {
     }
     const filled = await filledLeftovers(table)
     if (filled.length > 0) found.push({ table: table.name, filled })
-    const copied = await printedRows(target, table).catch((failure: Error) => [failure.message])
+    // A copy is created with its first row.
+    const copied = await printedRows(target, table).catch(({ code, message }: Error & { code?: string }) =>
+      code === '42P01' ? [] : [message]
+    )
     if (String(own) === String(copied)) continue
     const only = (rows: string[], others: Set<string>) => rows.filter((row) => !others.has(row)).slice(0, 3)
     const [missing, extra] = [only(own, new Set(copied)), only(copied, new Set(own))]
