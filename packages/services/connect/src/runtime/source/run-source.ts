@@ -106,13 +106,15 @@ async function read(source: Source, parts: TaskParts, queue: BatchQueue): Promis
     const { records: placed, offsets } = await encodeBatch(await emptyReads.filter(batch), kafka.clock.wallMs(), ports)
     isFirst = false
     const { state = [], onCommitted } = written?.endBatch() ?? {}
+    // A callback that named the batch would keep its records in memory until the commit.
+    const { onCommitted: tellSource } = batch
     await queue.put({
       records: letters.length === 0 ? placed : [...takeLetters(), ...placed],
       offsets,
       state: [...marks.takeState(), ...state, ...Array.from(batch.state ?? [], (entry) => sinkStateRecord(...entry))],
       onCommitted: () => {
         onCommitted?.()
-        return batch.onCommitted?.()
+        return tellSource?.()
       }
     })
     if (queue.isClosed) return
