@@ -158,6 +158,10 @@ test('shows a dropped table as gone until it is forgotten', async () => {
     (await gregor('connectors offsets show tidy --json')).stdout.includes('"gone"')
   )
   expect(await gregor('connectors forget tidy public.brief')).toMatchObject({ code: 0 })
-  await until('the source runs again', async () => /public\.t +streaming/.test(await described()))
-  expect(await described()).not.toMatch(/^ +public\.brief/m)
+  // The status can still be the one from before the restart.
+  await until('the source runs without the table', async () => {
+    const text = await described()
+    return /public\.t +streaming/.test(text) && !/^ +public\.brief/m.test(text)
+  })
+  expect((await gregor('connectors offsets show tidy --json')).stdout).not.toContain('"gone"')
 })
