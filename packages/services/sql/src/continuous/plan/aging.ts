@@ -10,9 +10,10 @@ export interface Aging {
   readonly times: readonly [Id, ...Id[]]
   /** A column that need not be stored, because it is always `micros` before the first of `times`. */
   readonly twin?: { readonly id: Id; readonly micros: number }
-  /** Set if a row stays in memory until another replaces it, so that its time says nothing about the watermark. */
-  readonly staysWhileValid?: boolean
-  /** For such rows, the columns that the versions of one row share, and their time. */
+  /**
+   * The columns that the versions of one row share, and their time. It is set if a row stays in memory until another
+   * version replaces it, so that its time says nothing about the watermark.
+   */
   readonly versionKey?: readonly Id[]
   /** Returns the condition under which a row is behind the TIMESTAMP `limit`. */
   readonly isBehind: (limit: string) => string

@@ -71,7 +71,7 @@ export class Forgetter {
 
   /** The rows in memory are the recently changed ones. Unlike the watermark, their times can go back after a leap. */
   async #typicalTimeMs(): Promise<number | null> {
-    const timed = this.#tables.filter(({ aging }) => !aging.staysWhileValid)
+    const timed = this.#tables.filter(({ aging }) => aging.versionKey === undefined)
     const medians = timed.map(({ name, aging }) => `(SELECT median(epoch_ms(${aging.times[0]})) FROM ${name})`)
     return (await this.#database.rows<[number | null]>(`SELECT floor(least(${medians.join(', ')}))`))[0]![0]
   }

@@ -53,7 +53,7 @@ function whenSuperseded(plan: PlanBuilder, { keys, rightTime }: Versions, delay:
     return `${rightTime} < (SELECT max(__time)
       FROM (SELECT ${own.join(', ')} FROM (FROM ${rowsInMemory(table)} UNION ALL FROM ${diskTableOf(table.name)})) WHERE ${isEarlier.join(' AND ')})`
   }
-  return { times: [rightTime], staysWhileValid: true, versionKey: idsIn(...keys, rightTime), isBehind }
+  return { times: [rightTime], versionKey: idsIn(...keys, rightTime), isBehind }
 }
 
 function flowOf(
