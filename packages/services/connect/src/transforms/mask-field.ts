@@ -1,4 +1,5 @@
 import { isDeepStrictEqual } from 'node:util'
+import { entryOf } from '@gregor/base'
 import {
   decimalBytes,
   fieldOf,
@@ -19,7 +20,7 @@ import {
 import { javaFloatText } from '../values/java-text.ts'
 import { columnOf, isChangeEvent, isColumn, onRows } from './change-events.ts'
 import { replaceNullKey, similarFieldsKey } from './definition.ts'
-import { keyShows } from './key-leaks.ts'
+import { KeyLeaks, shownByKey } from './key-leaks.ts'
 import type { PartTransform } from './key-or-value.ts'
 import { changeField } from './nested-fields.ts'
 import { onFields, withDefaults } from './structs.ts'
@@ -67,7 +68,10 @@ export const maskField: PartTransform = {
       type: 'STRING',
       doc: 'The replacement value for strings and numbers. The default is zero or an empty string.'
     },
-    similarFieldsKey,
+    {
+      ...similarFieldsKey,
+      doc: `${similarFieldsKey.doc} Also masked fields whose values may equal the key by chance.`
+    },
     replaceNullKey
   ],
   namedFields: (config) => ({ fields: config.list('fields') }),
@@ -84,10 +88,14 @@ export const maskField: PartTransform = {
       throw new RecordError(`The type of field ${name} cannot be masked${replacement ? ' with this replacement' : ''}.`)
     }
     /** The values that have been replaced in the current record. */
-    let hidden: [name: string, value: Value][] = []
+    const hidden = new Map<string, TypedValue[]>()
+    const leaks = new KeyLeaks(
+      keyFields,
+      config.list(similarFieldsKey.name).flatMap((name) => [name, columnOf(name)])
+    )
     const hide = (field: TypedValue, name: string): Value => {
       const mask = masked(field, name)
-      if (!isDeepStrictEqual(mask, field.value)) hidden.push([name, field.value])
+      if (!isDeepStrictEqual(mask, field.value)) entryOf(hidden, name, () => []).push(field)
       return mask
     }
     const maskAll = (wanted: readonly string[]) => (data: TypedValue) => {
@@ -116,20 +124,14 @@ export const maskField: PartTransform = {
     return (data, record) => {
       if (data.value === null) return data
       const key = { schema: record.keySchema, value: record.key }
-      hidden = []
+      hidden.clear()
       const result = maskData(data, key)
       // `MaskField$Key` is given the key itself.
-      const shown = data.value === key.value ? undefined : hidden.find((it) => keyShows(key, keyFields, it, result))
-      if (shown) throw shownByKey(shown[0])
+      if (data.value !== key.value) leaks.check(record.topic, key, hidden, result)
       return result
     }
   }
 }
-
-const shownByKey = (name: string) =>
-  new RecordError(
-    `The field ${name} is part of the record's key, which would still show it. Choose another key, or mask the key first.`
-  )
 
 /** Kafka's transform adds the fields that a JSON object lacks. */
 function withMissingAsNull({ schema, value }: TypedValue, names: readonly string[]): TypedValue {

@@ -82,15 +82,42 @@ describe('a masked field of a plain record', () => {
     ['toKey,extract,mask', 'null', {}],
     ['mask', '12', { 'key.field': 'pin' }],
     ['mask', '{"email":"ann@example.com"}', { 'key.field': 'user' }],
-    ['mask', '"ann@example.com"', {}]
+    ['mask', '"ann@example.com"', {}],
+    ['mask', '"toann@example.com"', {}],
+    ['mask', '12', {}],
+    ['mask', '{"id":12}', {}],
+    ['mask', '"user:12"', {}],
+    ['toKey,mask', 'null', { 'transforms.mask.similar.fields': 'pin' }]
   ])('is refused after %s with the key %s', (transforms, key, more) => {
     expect(() => keyAfter(transforms, key, more)).toThrow("part of the record's key")
   })
 
   test('passes if the key is masked first, or equals it by chance', () => {
     expect(keyAfter('toKey,maskKey,mask', 'null')).toBe('{"pin":0}')
-    expect(keyAfter('mask', '12', { 'key.field': 'id' })).toBe('12')
-    expect(keyAfter('mask', '{"id":12}')).toBe('{"id":12}')
+    expect(keyAfter('mask', '{"id":12}', { 'transforms.mask.similar.fields': 'pin' })).toBe('{"id":12}')
+    expect(keyAfter('mask', '"user:123"')).toBe('"user:123"')
+  })
+
+  type Step = [key: string | Buffer, value: string, passes: boolean, topic?: string]
+  test.each<[string, ...Step[]]>([
+    ['an unmasked field has the value too', ['1', '{"id":1,"pin":1}', true], ['"a-2"', '{"id":"a-2","pin":2}', true]],
+    ['the two have differed', ['1', '{"pin":2}', true], ['3', '{"pin":3}', true]],
+    ['they have differed in another topic', ['1', '{"pin":2}', true, 'other'], ['3', '{"pin":3}', false]],
+    ['a long value has differed', ['1', '{"pin":2}', true], ['12345678', '{"pin":12345678}', false]],
+    ['one was null', ['null', '{"pin":2}', true], ['1', '{"pin":null}', true], ['3', '{"pin":3}', false]],
+    ['another part of the key differs', ['[1,2]', '{"pin":2}', false], ['[1,3]', '{"pin":3}', false]],
+    ['another field of that name differs', ['2', '{"a":[{"pin":1},{"pin":2}]}', false]],
+    ['an unmasked field matches after a refusal', ['1', '{"n":2,"pin":1}', false], ['2', '{"n":2,"pin":2}', false]],
+    ['the key is bytes', [Buffer.from('ann'), '{"pin":"ann"}', false]],
+    ['the field is a list', ['2', '{"pin":[1,2]}', false]]
+  ])('is compared with a key of another name where %s', (_, ...records) => {
+    const chain = openTransforms(configOf(mask('pin')))
+    for (const [text, value, passes, topic = 'users'] of records) {
+      const key = typeof text === 'string' ? parseBytes(Buffer.from(text)) : text
+      const run = () => chain({ ...untyped(value), topic, keySchema: null, key })
+      if (passes) expect(run()).toHaveProperty('key', key)
+      else expect(run).toThrow("list pin in the transform's similar.fields")
+    }
   })
 })
 
