@@ -248,6 +248,13 @@ test('the status shows that text above a header was skipped', async () => {
   expect(connector.details['lastSkippedTitle']).toContain('a: line 2 is read as the header')
 })
 
+test('the status shows the row that was taken as the header', async () => {
+  const connector = new Connector({ format: 'csv' })
+  connector.write('a', 'anna,rome\nben,oslo\n')
+  await connector.run()
+  expect(connector.details['lastHeader']).toContain('a: line 1 is read as the header (anna, rome)')
+})
+
 test('a move that fails is retried, and never replaces an earlier file with the same name', async () => {
   const connector = new Connector()
   connector.write('processed', '')

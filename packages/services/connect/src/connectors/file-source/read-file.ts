@@ -1,4 +1,5 @@
 import { fieldOf, RecordError } from '@gregor/data'
+import type { Layout } from '@gregor/data/csv'
 import {
   type BadRow,
   CutFile,
@@ -21,6 +22,8 @@ import type { FileEntry, Transport } from '../../transports/index.ts'
 import { plainJson } from '../../values/plain-json.ts'
 import { isSameVersion, type Progress } from './progress.ts'
 import { FileChanged, StableFile } from './stable-file.ts'
+
+const HEADER_CHARACTERS_SHOWN = 500
 
 export interface Step {
   readonly records: readonly ConnectRecord[]
@@ -60,10 +63,15 @@ export async function* readFile(
     progress: { ...position, size, modifiedMs, state, quiet: Number(!mayGrow) }
   })
 
-  const onTitle = (line: number): void =>
-    context.report({
-      lastSkippedTitle: `${name}: line ${line} is read as the header. If the text above it is not a title, set csv.header.line.`
-    })
+  function onLayout({ header, headerLine, hasTitle }: Layout): void {
+    const found = `${name}: line ${headerLine} is read as the header`
+    if (hasTitle)
+      context.report({ lastSkippedTitle: `${found}. If the text above it is not a title, set csv.header.line.` })
+    if (header === undefined) return
+    const names = header.join(', ')
+    const shown = names.length > HEADER_CHARACTERS_SHOWN ? `${names.slice(0, HEADER_CHARACTERS_SHOWN)}…` : names
+    context.report({ lastHeader: `${found} (${shown}). If it is data, set csv.columns.` })
+  }
 
   async function* stepsOf(rows: readonly FileRow[]): AsyncGenerator<Step> {
     let records: ConnectRecord[] = []
@@ -95,7 +103,7 @@ export async function* readFile(
     const { from, skippedLines = 0 } = await startOf(context, file, entry, earlier)
     position = from
     mustStoreQuiet = !mayGrow && skippedLines === 0
-    for await (const all of reader(file, position, onTitle)) {
+    for await (const all of reader(file, position, onLayout)) {
       if (context.stopping.aborted) return
       const rows = skippedLines === 0 ? all : all.filter(({ next }) => next.line > skippedLines)
       if (rows.length === 0) continue

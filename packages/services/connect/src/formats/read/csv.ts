@@ -21,7 +21,7 @@ export function csvReader(options: CsvOptions & TextOptions, types: ReadonlyMap<
     isOpen: true,
     fields: Array.from(types, ([name, schema]) => ({ name, schema, default: null }))
   }
-  return textReader(async function* (file, from, onTitle) {
+  return textReader(async function* (file, from, onLayout) {
     // No row is read early, because a cut line could also mislead the search for the separator and the header.
     if (file.mayGrow && !(await endsWithLineFeed(file, options))) throw new CutFile('its last line has no line break')
     let schema = declared
@@ -34,7 +34,7 @@ export function csvReader(options: CsvOptions & TextOptions, types: ReadonlyMap<
         )
       const fields = columns.map((column) => ({ name: column.field!, schema: column.schema ?? stringType }))
       schema = { type: 'struct', optional: false, fields }
-      if (layout.hasTitle) onTitle?.(layout.headerLine)
+      onLayout?.(layout)
       return rowReader(columns, asValue, notation)
     }
     const input = {

@@ -1,4 +1,5 @@
 import type { Schema, Value } from '@gregor/data'
+import type { Layout } from '@gregor/data/csv'
 
 export interface InputFile {
   readonly size: number
@@ -48,13 +49,13 @@ export interface BadRow extends RowBase {
 export type FileRow = GoodRow | BadRow
 
 /**
- * Yields rows in groups of bounded size. Errors from `file.read` are propagated unchanged. If text above the header is
- * skipped, `onTitle` is called with the header's line number.
+ * Yields rows in groups of bounded size. Errors from `file.read` are propagated unchanged. The CSV reader calls
+ * `onLayout` with the header that it has found.
  */
 export type FileReader = (
   file: InputFile,
   from: Position,
-  onTitle?: (headerLine: number) => void
+  onLayout?: (layout: Layout) => void
 ) => AsyncIterable<readonly FileRow[]>
 
 /** The rest of a file cannot be read, and reading it again would not help. The message gives the cause. */
