@@ -67,6 +67,15 @@ describe('webhook-sink', () => {
     expect(accepted).toEqual(['held', 'kept'])
   })
 
+  test.concurrent('says that compaction can remove records before they are delivered', async () => {
+    await connect.createTopic('compacted')
+    const json = { config: { 'cleanup.policy': 'compact' } }
+    expect((await http(`${urlOf(cluster, 1)}/admin/v1/topics/compacted`, { method: 'PATCH', json })).status).toBe(200)
+    await create('compacted', await startReceiver(() => [200]))
+    const { gregor } = await connect.until('compacted', (status) => 'compactedTopics' in status.gregor.details)
+    expect(gregor.details['compactedTopics']).toMatch(/^compacted: /)
+  })
+
   test.concurrent('reports a wrong API key without revealing the key, and delivers the signed record once the key is accepted', async () => {
     const events: unknown[] = []
     let expected = 'Bearer another'

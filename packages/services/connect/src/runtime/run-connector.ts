@@ -9,7 +9,7 @@ import { DataLossError, type Guard, type QueueSinkContext, type SinkRecord, type
 import type { SafetySettings } from '../safety/settings.ts'
 import { openTransforms } from '../transforms/open.ts'
 import { BadRecords } from './bad-records.ts'
-import type { ChildSettings } from './calls.ts'
+import type { ChildSettings, TopicLimits } from './calls.ts'
 import { compressionOf } from './compression.ts'
 import { decodeRecords, Origin } from './sink/decoder.ts'
 import type { Activity } from './sink/backlog.ts'
@@ -113,6 +113,7 @@ async function runTask(
   if ('read' in program) return runSource(program, parts)
   if ('open' in program) return new SinkTask(parts, activity).run(program)
   await new SinkCommits(parts).writeState(config.list('topics').map((topic) => topicRecord(topic, true)))
+  await reportCompaction(parts)
   return program.consume({ ...queueContext(parts), mask })
 }
 
@@ -130,6 +131,22 @@ function sharedRestore(): (kafka: JobContext) => Promise<StoredState> {
         for await (const { records } of replay(kafka, { topic: kafka.stateTopic, partition: 0 })) visit(records)
       })
       for (const resume of waiting) resume(state)
+    })
+}
+
+/** A queue skips the records that compaction has removed, and cannot tell that they were there. */
+async function reportCompaction({ kafka, context }: TaskParts): Promise<void> {
+  const compacted: string[] = []
+  for (const topic of context.config.list('topics')) {
+    // The queue itself reports a topic that is missing or forbidden.
+    const limits = (await kafka.call('connect.topicLimits', { topic }).catch(() => undefined)) as
+      | TopicLimits
+      | undefined
+    if (limits?.isCompacted) compacted.push(topic)
+  }
+  if (compacted.length > 0)
+    context.report({
+      compactedTopics: `${compacted.join(', ')}: a record that compaction removes before its delivery is never sent.`
     })
 }
 
