@@ -1,5 +1,8 @@
 // After a read or a truncate, a table's topic has deletes for the rows that are gone, so that every reader that folds it
 // by key agrees with the table.
+import { mkdtempSync, readFileSync, realpathSync, rmSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
 import { afterAll, afterEach, beforeAll, describe, expect, jest, test } from '@jest/globals'
 import { admin, eventualRows, signalTask, sorted, taskProcesses } from '../sql/support/continuous.ts'
 import { eventually, TEST_MS, until } from '../sql/support/patience.ts'
@@ -7,11 +10,13 @@ import { sql } from '../sql/support/sql.ts'
 import { startTestCluster, type TestCluster } from '../support/brokers/cluster.ts'
 import { http, urlOf } from '../support/clients/http.ts'
 import { ConnectClient } from './support/connect.ts'
+import { filesBelow } from './support/file-sink.ts'
 import { liveKeys } from './support/live-keys.ts'
 import { startTestPostgres, type TestPostgres } from './support/postgres.ts'
 
 jest.setTimeout(TEST_MS)
 
+const root = realpathSync(mkdtempSync(join(tmpdir(), 'stale-keys-')))
 let cluster: TestCluster
 let connect: ConnectClient
 let server: TestPostgres
@@ -19,13 +24,19 @@ let name: string
 
 beforeAll(async () => {
   ;[cluster, server] = await Promise.all([
-    startTestCluster({ brokers: 1, settings: { 'num.partitions': '3', 'log.cleaner.backoff.ms': '200' } }),
+    startTestCluster({
+      brokers: 1,
+      settings: { 'num.partitions': '3', 'log.cleaner.backoff.ms': '200', 'connect.file.roots': root }
+    }),
     startTestPostgres()
   ])
   connect = new ConnectClient(cluster)
 })
 afterEach(() => connect.ok(`DELETE /connectors/${name}`))
-afterAll(() => Promise.all([cluster?.dispose(), server?.dispose()]))
+afterAll(async () => {
+  await Promise.all([cluster?.dispose(), server?.dispose()])
+  rmSync(root, { recursive: true })
+})
 
 const rows = (table: string, count: number): string =>
   `INSERT INTO ${table} SELECT n, 'v' || n FROM generate_series(1, ${count}) n`
@@ -188,6 +199,43 @@ test.each(['own', 'common'])('a sink that is behind compaction removes rows from
   await eventually(async () => expect(await copied()).toEqual([1, 2, 3, 4, 5, 6, 7, 8, 9, 10]))
   expect(await server.query(`SELECT FROM ${sink} WHERE id = 99`)).toHaveLength(others ? 1 : 0)
   await connect.ok(`DELETE /connectors/${sink}`)
+})
+
+test('a file sink that is behind compaction notes the read, and says when deletes may have expired', async () => {
+  await start('filed', filled('items', 20), {
+    'topic.creation.default.cleanup.policy': 'compact',
+    'topic.creation.default.segment.ms': '100',
+    'topic.creation.default.min.cleanable.dirty.ratio': '0'
+  })
+  const topic = topicOf('items')
+  await untilKeys(topic, 20)
+  await loseSlot('DELETE FROM items WHERE id > 10')
+  await untilKeys(topic, 10)
+  await until('only the deletes show the read', async () => {
+    await query("UPDATE items SET v = v || '.'")
+    return !(await connect.read(topic)).some((record) => JSON.stringify(record).includes('__gregor.read'))
+  })
+  await connect.create('files', {
+    'connector.class': 'file-sink',
+    topics: topic,
+    directory: root,
+    'local.shared': 'true',
+    format: 'json',
+    'file.max.records': '1'
+  })
+  const reads = () => filesBelow(root).filter((path) => path.endsWith('.read'))
+  await eventually(async () => expect(reads()).toHaveLength(1))
+  const { starts } = JSON.parse(readFileSync(join(root, reads()[0]!), 'utf8')) as { starts: number[] }
+  expect(starts).toHaveLength(3)
+  expect(JSON.stringify(await connect.read(topic))).toContain(`:${JSON.stringify(starts)},`)
+
+  const expired = async () => (await connect.status('files')).gregor.details['expiredDeletes']
+  await eventually(async () => expect(await expired()).toBeNull())
+  await connect.ok('PUT /connectors/files/stop')
+  await admin(cluster, `PATCH /topics/${topic}`, { json: { config: { 'delete.retention.ms': '1' } } })
+  await connect.ok('PUT /connectors/files/resume')
+  await eventually(async () => expect(await expired()).toBe(topic))
+  await connect.ok('DELETE /connectors/files')
 })
 
 test('a sink says that deletes may have expired while it was away, until the table is read again', async () => {

@@ -264,6 +264,8 @@ export interface SinkWriter {
    * TableError, after which the runtime holds the topic that causes it and writes the other topics.
    */
   write(batch: SinkBatch): Promise<readonly KafkaOffset[]>
+  /** For how long `write` may keep a record before it is durable. */
+  readonly bufferMs?: number
   /** Announces the last record of a read before it is written. A transform may still filter that record out. */
   endRead?(last: KafkaOffset, source: string, range: ReadRange): Promise<void>
   /** Announces each delete of a key that a read lacks, because compaction may have removed the read's last record. */

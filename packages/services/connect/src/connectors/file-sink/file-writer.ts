@@ -27,15 +27,21 @@ const NAMES_SHOWN = 20
 const keyOf = ({ topic, partition }: Pick<KafkaOffset, 'topic' | 'partition'>): string => `files:${topic}:${partition}`
 
 export class FileWriter implements SinkWriter {
+  readonly bufferMs: number
   readonly #context: SinkContext
   readonly #parts: FileSetParts
   readonly #openTarget: () => Promise<Target>
   readonly #partitions = new Map<string, PartitionFiles>()
+  readonly #topicIds = new Map<string, string>()
+  /** The contents of the files that this task has written about reads. */
+  readonly #reads = new Set<string>()
+  readonly #copiedTopics = new Set<string>()
   /** The target is connected only while files are being checked or written, because servers close idle connections. */
   #target: Target | undefined
   readonly #figures = { filesWritten: 0, lastFile: null as string | null, tombstonesIgnored: 0 }
 
   constructor(context: SinkContext, settings: SinkSettings, spool: Spool, openTarget: () => Promise<Target>) {
+    this.bufferMs = Math.min(settings.limits.ageMs, settings.limits.scheduleMs)
     this.#context = context
     this.#parts = { settings, spool, format: openFormat(settings.format), layout: new Layout(settings) }
     this.#openTarget = openTarget
@@ -51,6 +57,7 @@ export class FileWriter implements SinkWriter {
         const [key, owner] = [keyOf({ topic, partition }), `${id}:${topicId}`]
         const files = new PartitionFiles({ topic, partition, key, owner }, this.#parts, clock)
         this.#partitions.set(key, files)
+        this.#topicIds.set(topic, topicId)
         const text = state.get(key)
         const progress = text === undefined ? undefined : parseProgress(text)
         if (progress?.owner !== owner) continue
@@ -86,20 +93,33 @@ export class FileWriter implements SinkWriter {
     return this.#publish(ends.map((end) => this.#partitionOf(end)))
   }
 
-  /** The rows that a read of a table leaves out have been deleted, and no record says so. This file does. */
-  async endRead(last: KafkaOffset, source: string, { starts, isComplete }: ReadRange): Promise<void> {
+  /** The rows that a read of a table leaves out have been deleted, and the topic may have no record that says so. This file does. */
+  async endRead(last: KafkaOffset, source: string, { topicId, starts, isComplete }: ReadRange): Promise<void> {
     if (!isComplete || starts.every((start) => start === 0)) return
+    if (topicId !== this.#topicIds.get(last.topic)) {
+      const topics = [...this.#copiedTopics.add(last.topic)].join(', ')
+      return this.#context.report({
+        staleRows: `${topics}: a table was read again, but its offsets are those of another topic, so _reads has no file for it.`
+      })
+    }
+    const text = `${JSON.stringify({ source, topic: last.topic, starts })}\n`
+    if (this.#reads.has(text)) return
     const { spool, layout } = this.#parts
     const file = spool.create()
     async function* content(): AsyncIterable<Uint8Array> {
-      yield Buffer.from(`${JSON.stringify({ source, topic: last.topic, starts })}\n`)
+      yield Buffer.from(text)
     }
     try {
       await (await this.#connect()).create(layout.readPathOf(last), await file.store(content()), spool.tag)
+      this.#reads.add(text)
     } finally {
       await this.#disconnect()
       await file.remove()
     }
+  }
+
+  recallRead(stale: KafkaOffset, source: string, range: ReadRange): Promise<void> {
+    return this.endRead(stale, source, range)
   }
 
   flush(): Promise<KafkaOffset[]> {

@@ -57,7 +57,7 @@ export class Layout {
     return this.#stemOf(origin) + this.#settings.naming.extension + (value === null ? TOMBSTONES_EXTENSION : '')
   }
 
-  /** Returns the path of the file that describes the read of a table that ends with this record. */
+  /** Returns the path of the file that describes the read of a table which this record announces. */
   readPathOf(last: KafkaOffset): string {
     return `_reads/${this.#stemOf(last)}.read`
   }

@@ -24,11 +24,13 @@ export class ExpiredDeletes {
     this.#ports = ports
   }
 
-  start(positions: readonly KafkaOffset[]): void {
+  /** The previous task may have lost the records that it read in its last `bufferMs`. */
+  start(positions: readonly KafkaOffset[], bufferMs: number): void {
     const { clock, state } = this.#ports
     for (const { topic, partition, offset } of positions) {
       const key = `current:${topic}:${partition}`
-      this.#partitions.set(key, { topic, currentAtMs: Number((offset > 0 && state.get(key)) || clock.wallMs()) })
+      const saved = offset > 0 && state.get(key)
+      this.#partitions.set(key, { topic, currentAtMs: saved ? Number(saved) - bufferMs : clock.wallMs() })
     }
   }
 

@@ -48,7 +48,7 @@ export class SinkTask {
   readonly #lost = new Map<string, { readonly position: KafkaOffset; readonly error: Error }>()
   /** The topics that are new, or that had an obstacle at the last report. */
   #unreported = new Set<string>()
-  /** Only for a writer that keeps copies of tables. */
+  /** Only for a writer that follows the reads of tables. */
   #expired: ExpiredDeletes | undefined
   #isBehind = true
   #partitionCount = 0
@@ -176,7 +176,7 @@ export class SinkTask {
     ]
     const starts = [...known, ...fresh].map(({ topic, partition, offset }) => ({ topic, partition, offset }))
     this.#consumer.assign(starts)
-    this.#expired?.start(starts)
+    this.#expired?.start(starts, writer.bufferMs ?? 0)
     const stopped = starts.filter(({ topic }) => status.inheritedStop(topic) !== undefined)
     const ends = await retry(kafka, () => offsetsAt(kafka.cluster, stopped, logPlace.latest, { readCommitted: true }))
     const endOf = new Map(ends.map((end) => [partitionText(end), end.offset]))

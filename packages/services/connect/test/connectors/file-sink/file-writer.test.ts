@@ -157,6 +157,24 @@ test('notes where a read of a table starts, unless it is incomplete or replaces 
   ])
 })
 
+test('notes a read once if only the deletes that follow it are left', async () => {
+  const world = new World()
+  const { writer } = await world.start({})
+  const range = { topicId: 'first', starts: [7], isComplete: true }
+  for (const offset of [11, 12]) await writer.recallRead({ topic: 'orders', partition: 0, offset }, 'shop', range)
+  expect(Array.from(world.files, ([path, bytes]) => [path, JSON.parse(String(bytes))])).toEqual([
+    ['_reads/orders+0+0000000011.read', { source: 'shop', topic: 'orders', starts: [7] }]
+  ])
+})
+
+test("does not pass off the offsets of a read as those of the topic's copy", async () => {
+  const world = new World()
+  const { writer } = await world.start({}, { topicId: 'copy' })
+  const range = { topicId: 'first', starts: [7], isComplete: true }
+  await writer.endRead({ topic: 'orders', partition: 0, offset: 9 }, 'shop', range)
+  expect([world.files.size, world.details['staleRows']]).toEqual([0, expect.stringMatching(/^orders: /)])
+})
+
 describe('directories', () => {
   test('follow the time zone across a change to summer time', async () => {
     const times = ['2026-03-28T23:00Z', '2026-03-29T00:59Z', '2026-03-29T01:00Z'].map((time) => ({
