@@ -1,5 +1,6 @@
 import { tryParseJson } from '@gregor/base'
 import { bufferOf } from '@gregor/data'
+import { LITERAL_HEADER } from '@gregor/data/debezium'
 import type { ConnectRecord } from '../kit/index.ts'
 
 // The value of each header is a JSON array of column names.
@@ -8,8 +9,6 @@ import type { ConnectRecord } from '../kit/index.ts'
 export const UNAVAILABLE_HEADER = '__gregor.unavailable'
 /** The columns whose values were read from the table so long after the change that a later change may have set them. */
 export const NEWER_HEADER = '__gregor.newer'
-/** The columns whose real values look like the placeholder for an unchanged large value. */
-export const LITERAL_HEADER = '__gregor.literal'
 
 export const literalColumns = (record: ConnectRecord) => columnsIn(record, LITERAL_HEADER)
 export const unavailableColumns = (record: ConnectRecord) => columnsIn(record, UNAVAILABLE_HEADER)

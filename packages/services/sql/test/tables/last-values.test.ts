@@ -107,6 +107,27 @@ test('an update keeps the large values that it leaves out, in every form of the 
   await expectRows(inferred(records[0]!.value), Object.keys(row).join(), records, [{ ...row, n: 2 }])
 })
 
+test('a value that the source marks as literal is no placeholder', async () => {
+  const headers = [{ key: '__gregor.literal', value: Buffer.from('["real"]') }]
+  const both = { real: PLACEHOLDER, large: PLACEHOLDER }
+  const records = [
+    change('k', 'c', { real: 'a', large: 'b' }),
+    { ...change('k', 'u', both), headers },
+    change('k', 'u', both),
+    { ...change('l', 'c', { ...both, large: 'c' }), headers }
+  ]
+  await expectRows(inferred(records[0]!.value), 'real, large', records, [
+    { real: PLACEHOLDER, large: 'b' },
+    { real: PLACEHOLDER, large: 'c' }
+  ])
+})
+
+test('the header names a literal value by the name that its field had before it was escaped', async () => {
+  const headers = [{ key: '__gregor.literal', value: Buffer.from('["a b"]') }]
+  const record = { ...change('k', 'c', { a_X0020_b: PLACEHOLDER }), headers }
+  await expectRows(inferred(record.value), 'a_X0020_b', [record], [{ a_X0020_b: PLACEHOLDER }])
+})
+
 test('placeholders, deletes and truncations work in Avro and with a Kafka Connect schema', async () => {
   const events = [
     ['a', event('c', { n: 0, body: 'YQ==' })],

@@ -17,6 +17,7 @@ export interface Written {
   readonly value: string | Buffer | null
   readonly partition?: number
   readonly timestamp?: number
+  readonly headers?: { key: string; value: Buffer }[]
 }
 
 export type Stored = Written & { readonly offset: number }
@@ -31,8 +32,8 @@ export function withOffsets(records: readonly Written[]): Stored[] {
 
 const bytesOf = (data: string | Buffer | null = null) => (data === null ? null : Buffer.from(data))
 
-export function sliceOf({ key, value, partition = 0, timestamp = 1000, offset }: Stored) {
-  const bytes = buildRecordBatch({ records: [{ key: bytesOf(key), value: bytesOf(value), headers: [], timestamp }] })
+export function sliceOf({ key, value, partition = 0, timestamp = 1000, headers = [], offset }: Stored) {
+  const bytes = buildRecordBatch({ records: [{ key: bytesOf(key), value: bytesOf(value), headers, timestamp }] })
   bytes.writeBigInt64BE(BigInt(offset))
   return { place: { topic: 't', partition }, records: new FetchedRecords(bytes, [...batchesOf(bytes)], offset) }
 }

@@ -4,6 +4,8 @@ import { isList, isMap } from '../types/access.ts'
 import type { Value } from '../types/schema.ts'
 
 export const DEFAULT_PLACEHOLDER = '__debezium_unavailable_value'
+/** Its value is a JSON array of the columns whose real values look like the placeholder. */
+export const LITERAL_HEADER = '__gregor.literal'
 
 /** Recognizes the forms in which Debezium marks a large value that Postgres left out of an update (TOAST). */
 export function placeholderTest(placeholder: string): (value: Value) => boolean {

@@ -66,3 +66,13 @@ export const timeTypes: Partial<
 /** Confluent's converters know only these of the time types. */
 export const isConnectTime = (name: string | undefined): boolean =>
   name === logicalTypes.date || name === logicalTypes.time || name === logicalTypes.timestamp
+
+/** A character that is not allowed, a leading digit, or an underscore that would look like the start of an escape. */
+const NEEDS_ESCAPE = /\W|^\d|_(?=X[\dA-F]{4}[_\W])/g
+
+/** Returns a name that Avro and Protobuf accept. */
+export const escapedName = (name: string): string =>
+  name.replaceAll(
+    NEEDS_ESCAPE,
+    (character) => `_X${character.charCodeAt(0).toString(16).toUpperCase().padStart(4, '0')}_`
+  )

@@ -1,10 +1,8 @@
-import { type Field, RecordError, type Schema } from '@gregor/data'
+import { escapedName, type Field, RecordError, type Schema } from '@gregor/data'
 import type { SchemaSource } from '@gregor/schemas'
 import type { FormatOptions, FormatReader } from './format.ts'
 
 const ESCAPE = /_X([\dA-F]{4})_/g
-/** A character that is not allowed, a leading digit, or an underscore that would look like the start of an escape. */
-const NEEDS_ESCAPE = /\W|^\d|_(?=X[\dA-F]{4}[_\W])/g
 
 /**
  * Returns a name that Avro and Protobuf accept. `order date` becomes `order_X0020_date`, from which a sink gets the
@@ -17,12 +15,6 @@ export function validName(name: string, { scrubsNames }: FormatOptions): string 
   const scrubbed = encoded?.replace(/^(?=\d)/, 'x').replaceAll(/\W/g, '_')
   return escapedName(scrubbed ?? name)
 }
-
-export const escapedName = (name: string): string =>
-  name.replaceAll(
-    NEEDS_ESCAPE,
-    (character) => `_X${character.charCodeAt(0).toString(16).toUpperCase().padStart(4, '0')}_`
-  )
 
 export function validFieldNames(fields: readonly Pick<Field, 'name'>[], options: FormatOptions): string[] {
   const originals = new Map<string, string>()

@@ -1,5 +1,7 @@
-import { parseJson } from '@gregor/data'
-import { DEFAULT_PLACEHOLDER, placeholderTest } from '@gregor/data/debezium'
+import { tryParseJson } from '@gregor/base'
+import { escapedName, parseJson } from '@gregor/data'
+import { DEFAULT_PLACEHOLDER, LITERAL_HEADER, placeholderTest } from '@gregor/data/debezium'
+import { headerOf, type SkimmedRecord } from '@gregor/protocol'
 import type { VectorData } from '../../engine/chunk.ts'
 import { canBeLeftOut, changeColumns } from '../change-events.ts'
 import { mappingOf, type TableDefinition } from '../table.ts'
@@ -20,7 +22,17 @@ export const mayHavePlaceholder = (event: Buffer): boolean => PLACEHOLDER_PART.t
 
 const isPlaceholder = placeholderTest(DEFAULT_PLACEHOLDER)
 
+const literalHeader = Buffer.from(LITERAL_HEADER)
+
+/** Returns the fields whose real values look like the placeholder, also by their names in Avro and Protobuf. */
+function literalsOf(batch: Buffer, record: SkimmedRecord): string[] {
+  const header = headerOf(batch, record, literalHeader)
+  const names = header && tryParseJson(header.toString())
+  return Array.isArray(names) ? names.map(String).flatMap((name) => [name, escapedName(name)]) : []
+}
+
 interface Placeholder {
+  readonly field: string
   readonly column: string
   /** Whether the name of its field differs from the column's in case. */
   readonly isVariant: boolean
@@ -49,8 +61,15 @@ export class ChangeReader {
     this.#byLowerCase = new Map(table.isDeclared ? large.map(({ name }) => [name.toLowerCase(), name]) : [])
   }
 
-  /** Returns the event's `op`. */
-  read(row: number, bytes: Buffer, start: number, end: number): string | undefined {
+  /** Returns the event's `op`. `record` is the event's record in `batch`. */
+  read(
+    row: number,
+    bytes: Buffer,
+    start: number,
+    end: number,
+    batch: Buffer,
+    record: SkimmedRecord
+  ): string | undefined {
     this.#event = newEvent()
     this.#cursor.reset(bytes, start, end)
     try {
@@ -60,10 +79,13 @@ export class ChangeReader {
       this.#event = newEvent()
     }
     const event = this.#event
-    if (event.placeholders.length > 0)
+    if (event.placeholders.length > 0) {
+      const literals = literalsOf(batch, record)
       event.placeholders = event.placeholders.filter(
-        ({ column, isVariant }) => !isVariant || this.#namedIn.get(column) !== event
+        ({ field, column, isVariant }) =>
+          !literals.includes(field) && (!isVariant || this.#namedIn.get(column) !== event)
       )
+    }
     const { op, timeMs, position, micros, placeholders } = event
     if (op === 't') {
       this.#isTruncation.data.setUint8(row, 1)
@@ -143,7 +165,7 @@ export class ChangeReader {
     if (!PLACEHOLDER_START.test(bytes.toString('latin1', start, Math.min(end, start + START_BYTES)))) return
     const json = parseJson(bytes.toString('utf8', start, end))
     if (json.ok && isPlaceholder(json.value))
-      this.#event.placeholders.push({ column, isVariant: exact === undefined, start, end })
+      this.#event.placeholders.push({ field: name, column, isVariant: exact === undefined, start, end })
   }
 
   #count(): number | undefined {

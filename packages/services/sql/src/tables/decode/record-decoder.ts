@@ -212,7 +212,7 @@ export class RecordDecoder {
     const start = json ? 0 : record.valueStart
     const end = json ? json.length : start + record.valueBytes
     const isUndecodable = decoded?.ok === false && wholeValue !== 'text'
-    const op = isUndecodable ? undefined : this.#changes?.read(row, bytes, start, end)
+    const op = isUndecodable ? undefined : this.#changes?.read(row, bytes, start, end, batch, record)
     if (op === 't') this.#keys.setNull(row)
     if (op === 't' || op === 'd') return undefined
     let problem: string | undefined
