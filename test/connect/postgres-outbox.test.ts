@@ -134,3 +134,21 @@ test.each([
   await connect.ok(`POST /connectors/${name}/snapshot`, { tables: [`${name}.outbox`] })
   await untilTable('streaming')
 })
+
+test('an unlogged time between two checks stops the table, unlike other rewrites', async () => {
+  await start('unlogged', () => '', { 'publication.autocreate.mode': 'all_tables' })
+  await untilTable('streaming')
+  for (const statement of ['VACUUM FULL unlogged.outbox', 'CLUSTER unlogged.outbox USING outbox_pkey'])
+    await server.query(statement)
+  // The connector checks the catalog before it goes past a TRUNCATE.
+  await query('TRUNCATE outbox').then(() => publish(1))
+  await expectEvents(1)
+  await untilTable('streaming')
+  await query(`ALTER TABLE outbox SET UNLOGGED; ${row(2)}; DELETE FROM outbox; ALTER TABLE outbox SET LOGGED`)
+  await query('TRUNCATE outbox')
+  await untilTable('stopped', 'may have been lost')
+  await connect.ok(`POST /connectors/${name}/snapshot`, { tables: [`${name}.outbox`] })
+  await untilTable('streaming')
+  await query(`DROP TABLE outbox; ${table.replace('TABLE', 'UNLOGGED TABLE')}; ALTER TABLE outbox SET LOGGED`)
+  await untilTable('stopped', 'may have been lost')
+})

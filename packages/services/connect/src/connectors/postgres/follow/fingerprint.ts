@@ -23,6 +23,8 @@ export interface Contents {
   readonly columns: string
   /** The file of the table, and the file and the attachment of each partition, by OID. */
   readonly parts: Readonly<Record<number, readonly [file: number, attachment?: string]>>
+  /** The TOAST table of each part that holds rows, or its file if it has none, by OID. */
+  readonly stores?: Readonly<Record<number, number>>
 }
 
 /** What is remembered about a table. It is stored in the connector's offsets. */
@@ -65,9 +67,19 @@ export function contentsOf({ oid, layout, lastColumn, tree, membership }: Publis
     lastColumn,
     lastLabel,
     columns: digestOf(columns, lastColumn, lastLabel),
-    parts: Object.fromEntries(parts) as Contents['parts']
+    parts: Object.fromEntries(parts) as Contents['parts'],
+    stores: Object.fromEntries(
+      tree.flatMap((part) => (part.isPartitioned ? [] : [[part.oid, part.toast || part.file]]))
+    )
   }
 }
+
+/** The catalog keeps no trace of an unlogged time, except that SET LOGGED replaces both the file and the TOAST table. */
+export const mayHaveBeenUnlogged = (tree: readonly Table[], before?: Contents): boolean =>
+  tree.some(({ oid, file, toast, isPartitioned }) => {
+    const store = before?.stores?.[oid] ?? before?.parts[oid]?.[0] ?? oid
+    return !isPartitioned && store !== file && store !== toast
+  })
 
 export type Difference =
   /** The rows have changed, or may have. */

@@ -17,6 +17,8 @@ export interface Table extends TableName {
   readonly wasCreatedAsPartition: boolean
   /** Equals the OID until the table is truncated or rewritten. */
   readonly file: number
+  /** The OID of its TOAST table, or zero. A rewrite by ALTER TABLE makes a new one, unlike VACUUM FULL, CLUSTER and TRUNCATE. */
+  readonly toast: number
   /** The transaction that last changed the table's entry, if no rows have been counted since it got its file. */
   readonly emptiedBy: number | null
   /** The highest number that a column has ever had. The number of a dropped column is not given again. */
@@ -47,6 +49,7 @@ export const listTables = (database: Database): Promise<Table[]> =>
        (SELECT min(xmin::text) FROM pg_depend WHERE classid = 'pg_class'::regclass AND objid = c.oid AND objsubid = 0
          AND refclassid = 'pg_namespace'::regclass) AS "schemaVersion",
        inhparent::int8 AS parent, i.xmin::text AS "parentVersion", relfilenode::int8 AS file, relnatts AS "lastColumn",
+       reltoastrelid::int8 AS toast,
        relispartition AND (SELECT count(*) > 0 FROM pg_attribute own JOIN pg_attribute system USING (attrelid)
          WHERE attrelid = c.oid AND system.attnum = -1 AND own.attinhcount > 0
            AND own.xmin = system.xmin AND own.cmin = system.cmin) AS "wasCreatedAsPartition",

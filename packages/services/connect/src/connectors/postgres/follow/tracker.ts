@@ -2,7 +2,14 @@ import type { Config } from '../../../kit/index.ts'
 import type { PublishedTable, TablePlan } from '../plan.ts'
 import type { TableReads } from '../reads/table-reads.ts'
 import { fullName, ignoredOperationsOf, namesTable, tableFilterOf, type TableName } from '../settings.ts'
-import { afterTruncate, attachedSince, contentsOf, differenceOf, type Fingerprint } from './fingerprint.ts'
+import {
+  afterTruncate,
+  attachedSince,
+  contentsOf,
+  differenceOf,
+  type Fingerprint,
+  mayHaveBeenUnlogged
+} from './fingerprint.ts'
 import { exposureOf, hiddenColumnsOf } from './hidden-columns.ts'
 import { omissionOf } from './obstacles.ts'
 import type { Table } from './table-list.ts'
@@ -153,6 +160,7 @@ export class Tracker {
   #follow(table: PublishedTable, empty: ReadonlySet<number>, isSettled: (oid: number) => boolean): boolean {
     const { oid, layout } = table
     const known = this.#fingerprints.get(oid)
+    if (known && mayHaveBeenUnlogged(table.tree, known.contents)) this.#reads.noteGap(oid)
     const difference = known && differenceOf(known, table, empty)
     if (!difference) return true
     const wasUnpublished = known.contents.membership !== table.membership

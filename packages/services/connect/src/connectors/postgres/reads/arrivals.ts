@@ -1,5 +1,6 @@
 import type { Config } from '../../../kit/index.ts'
 import { type Database, select } from '../catalog.ts'
+import { mayHaveBeenUnlogged } from '../follow/fingerprint.ts'
 import { takesSnapshots } from '../position.ts'
 import type { TablePlan } from '../plan.ts'
 import { fullName } from '../settings.ts'
@@ -9,7 +10,7 @@ import type { NamedTable, Schedule } from './schedule.ts'
 export interface Arrivals {
   readonly config: Config
   readonly database: Database
-  readonly plan: Pick<TablePlan, 'all' | 'additions' | 'publication'>
+  readonly plan: Pick<TablePlan, 'all' | 'tables' | 'additions' | 'publication'>
 }
 
 /** Makes `tables` the captured tables, and schedules reads for those that have come into the capture. */
@@ -37,7 +38,12 @@ export async function syncTables(schedule: Schedule, tables: readonly NamedTable
   const late = tables.filter(
     (table) => !entries.has(table.oid) && (names.has(fullName(table)) || (isCreated(table) && additions.has(table.oid)))
   )
+  const unlogged = plan.tables.filter(
+    (table) => !entries.has(table.oid) && isCreated(table) && mayHaveBeenUnlogged(table.tree)
+  )
   schedule.sync(tables, readOf)
+  if (!isFirstSnapshot && config.string('snapshot.mode') !== 'initial_only')
+    for (const { oid } of unlogged) schedule.noteGap(oid)
   const mayLack = isFirstSnapshot
     ? config.string('snapshot.mode') === 'when_needed'
     : plan.publication?.hasAllTables === false
