@@ -45,11 +45,19 @@ function start(offsets: Offsets = [], more: Settings = {}): SourceRun {
 const insert = (id: number) => postgres.query(`INSERT INTO items VALUES (${id})`)
 const writeOthers = (rows: number) => postgres.query(`INSERT INTO other SELECT generate_series(1, ${rows})`)
 
-/** Runs the connector until it has committed all of the WAL, and returns its offsets. */
-async function catchUp(offsets: Offsets = []): Promise<Offsets> {
-  const run = await start(offsets).streaming()
+async function untilCaughtUp(run: SourceRun): Promise<SourceRun> {
+  await run.streaming()
   const [{ lsn } = {}] = await postgres.query("SELECT pg_current_wal_lsn() - '0/0' AS lsn")
-  await run.until('it has caught up', () => Number(run.offsets[0]!.offset!['lsn']) >= Number(lsn))
+  return run.until('it has caught up', () => Number(run.offsets[0]!.offset!['lsn']) >= Number(lsn))
+}
+
+/** Runs the connector until it has committed all of the WAL, and returns its offsets. */
+const catchUp = (offsets: Offsets = []): Promise<Offsets> => untilCaughtUp(start(offsets)).then((run) => run.stop())
+
+/** Has the connector confirm more quiet positions than it remembers. */
+async function confirmMany(run: SourceRun): Promise<Offsets> {
+  Object.assign(run.context.clock, { monotonicMs: () => 1000 * performance.now() })
+  for (let left = 40; left > 0; left--) await writeOthers(1).then(() => untilCaughtUp(run))
   return run.stop()
 }
 
@@ -110,21 +118,24 @@ describe('a restore', () => {
     expect(await start(third).changes(1)).toEqual(['c 3'])
   })
 
-  test('of the files is detected if the slot was created again just before the position', async () => {
-    await prepare()
-    const first = await catchUp()
-    await insert(2)
-    const second = await catchUp(first)
-    const backup = await postgres.backUp()
-    await writeOthers(20_000)
-    const third = await catchUp(second)
-    await postgres.restore(backup)
-    await postgres.query("SELECT pg_drop_replication_slot('gregor_shop')")
-    await insert(3)
-    await postgres.query("SELECT pg_create_logical_replication_slot('gregor_shop', 'pgoutput')")
-    await insert(4)
-    await expectLoss(third, 'was recreated')
-  })
+  test.each(['just', 'long'])(
+    'of the files is detected if the slot was created again %s before the position',
+    async (when) => {
+      await prepare()
+      const first = await catchUp()
+      await insert(2)
+      const second = await catchUp(first)
+      const backup = await postgres.backUp()
+      await writeOthers(20_000)
+      const third = await (when === 'long' ? confirmMany(start(second)) : catchUp(second))
+      await postgres.restore(backup)
+      await postgres.query("SELECT pg_drop_replication_slot('gregor_shop')")
+      await insert(3)
+      await postgres.query("SELECT pg_create_logical_replication_slot('gregor_shop', 'pgoutput')")
+      await insert(4)
+      await expectLoss(third, 'was recreated')
+    }
+  )
 
   test('from a dump is detected even if the slot was created again', async () => {
     await prepare()
@@ -146,6 +157,33 @@ test.each(['kill', 'stop'] as const)('a restart after %s is no loss, although th
   await postgres[end]().then(() => postgres.start())
   await insert(3)
   expect(await start(offsets).changes(1)).toEqual(['c 3'])
+})
+
+async function crashLongAfterSave(version?: 18): Promise<void> {
+  await prepare(version)
+  const run = await start().streaming()
+  const slot = async () =>
+    (await postgres.query('SELECT restart_lsn, confirmed_flush_lsn AS lsn FROM pg_replication_slots'))[0]!
+  const created = await slot()
+  await until('the slot is saved', async () => {
+    await writeOthers(1).then(() => postgres.query('CHECKPOINT'))
+    return (await slot())['restart_lsn'] !== created['restart_lsn']
+  })
+  // An open transaction keeps the server from saving the slot again.
+  const open = await postgres.connect()
+  await open.query('BEGIN; INSERT INTO other VALUES (0)')
+  const offsets = await confirmMany(run)
+  await postgres.kill().then(() => postgres.start())
+  await open.end()
+  expect((await slot())['lsn']).not.toBe(created['lsn'])
+  await insert(2)
+  expect(await start(offsets).changes(1)).toEqual(['c 2'])
+}
+
+test('a crash is no loss if the slot was saved many positions ago', () => crashLongAfterSave())
+
+describeWithPostgres18('on PostgreSQL 18', () => {
+  test('a crash is no loss if the slot was saved many positions ago', () => crashLongAfterSave(18))
 })
 
 describe('a failover', () => {

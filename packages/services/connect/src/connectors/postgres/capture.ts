@@ -115,7 +115,8 @@ export class Capture {
     const { config, clock, pause } = this.#context
     const stream = await RenewableStream.open(() => this.#open(true), pause, start.lsn)
     // The slot may have been recreated since it was checked. That cannot happen now that this connection is using it.
-    const cause = slotLossOf(await readSlot(database, config), start)
+    let slot = await readSlot(database, config)
+    const cause = slotLossOf(slot, start)
     if (cause) throw lossError(this.#context, lossText(config, start, cause))
     const heartbeats = new Heartbeats(this.#context, () => this.#open())
     const inbox = new Inbox()
@@ -127,12 +128,14 @@ export class Capture {
       { catalog: new Catalog(database), monitor, schedule, reader, topics, follower },
       start
     )
-    const confirm = ({ lsn, history }: Position) => {
-      stream.confirm(lsn)
+    let confirmedLsn = start.lsn
+    const confirm = ({ history }: Position, lsn: number) => {
+      confirmedLsn = Math.max(confirmedLsn, lsn)
+      stream.confirm(confirmedLsn)
       monitor.noteReadUntil(history!.readUntilMs)
     }
-    yield { records: [], offsets: [], onCommitted: () => confirm(start) }
-    let [yieldedLsn, yieldedMs] = [start.lsn, -Infinity]
+    yield { records: [], offsets: [], onCommitted: () => confirm(start, start.lsn) }
+    let [yieldedLsn, dueMs] = [start.lsn, -Infinity]
     for (;;) {
       schedule.refillTopics()
       schedule.report()
@@ -143,13 +146,20 @@ export class Capture {
       const nowMs = clock.monotonicMs()
       // A server that is shutting down waits until the client has confirmed all of its WAL.
       const isUrgent = messages.some((message) => message.tag === 'keepalive' && message.wantsReply)
-      const isDue = changes.lsn > yieldedLsn && (isUrgent || nowMs - yieldedMs >= QUIET_COMMIT_INTERVAL_MS)
+      const isDue = changes.lsn > yieldedLsn && (isUrgent || nowMs >= dueMs)
+      if (isDue && !isUrgent) {
+        const before = slot!
+        slot = (await readSlot(database, config)) ?? before
+        changes.noteSlot(before, slot)
+      }
       if (output.records.length > 0 || schedule.hasUnsaved || isDue) {
-        const position = changes.takePosition()
+        const position = changes.takePosition(isDue)
+        // The history remembers few quiet positions, so the many batches of a table's read must not each use one.
+        const lsn = isDue ? position.lsn : position.history!.quietLsn
         // An LSN is confirmed only after its offset is committed, so a slot ahead of the offset means lost changes.
-        yield { ...batchOf(config, output, schedule, position), onCommitted: () => confirm(position) }
-        yieldedLsn = position.lsn
-        yieldedMs = nowMs
+        yield { ...batchOf(config, output, schedule, position), onCommitted: () => confirm(position, lsn) }
+        yieldedLsn = Math.max(yieldedLsn, lsn)
+        if (isDue) dueMs = nowMs + QUIET_COMMIT_INTERVAL_MS
       }
       const heartbeat = heartbeats.take()
       if (heartbeat) yield { records: [heartbeat], offsets: [] }

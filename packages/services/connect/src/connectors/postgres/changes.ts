@@ -6,7 +6,8 @@ import type { Catalog } from './catalog.ts'
 import { type Instant, instantOf, type Provenance } from './envelope.ts'
 import type { Follower } from './follow/follower.ts'
 import type { Topics } from './follow/topics.ts'
-import { type History, historyAfter, withConfirmed } from './history.ts'
+import type { Slot } from './slot.ts'
+import { type History, historyAfter, withConfirmed, withSaved } from './history.ts'
 import type { CompletedChange } from './large-values/gaps.ts'
 import type { Monitor } from './monitor.ts'
 import { type Change, lsnText, type Message, type Relation, type RowChange, type Tuple } from './pgoutput.ts'
@@ -58,10 +59,16 @@ export class ChangeReader {
     return this.#lsn
   }
 
-  /** Returns the position that has been reached, to be stored and then confirmed. */
-  takePosition(): Position {
-    this.#history = withConfirmed(this.#history, this.#lsn)
+  /** Returns the position that has been reached, to be stored. Only with `isConfirmed` may the slot be moved there. */
+  takePosition(isConfirmed: boolean): Position {
+    if (isConfirmed) this.#history = withConfirmed(this.#history, this.#lsn)
     return { lsn: this.#lsn, partial: this.#written, history: this.#history }
+  }
+
+  /** Takes two successive states of the slot. */
+  noteSlot(before: Slot, now: Slot): void {
+    if (now.horizon !== before.horizon)
+      this.#history = withSaved(this.#history, now.confirmedLsn!, before.confirmedLsn!)
   }
 
   async read(messages: readonly Message[], output: Output): Promise<void> {

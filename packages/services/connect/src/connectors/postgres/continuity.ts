@@ -1,6 +1,6 @@
 import { type Config, DataLossError, type TaskContext } from '../../kit/index.ts'
 import type { Database } from './catalog.ts'
-import { parseForks, type Server, wasNeverConfirmed, withConfirmed, type Witness } from './history.ts'
+import { isForeign, parseForks, type Server, withSaved, type Witness } from './history.ts'
 import type { Session } from './io/session.ts'
 import { lsnText } from './pgoutput.ts'
 import type { Position } from './position.ts'
@@ -51,7 +51,7 @@ export async function historyLossOf(
 ): Promise<string | undefined> {
   if (!history) return undefined
   const { quietLsn, witness } = history
-  if (wasNeverConfirmed(history, slot.confirmedLsn!)) return movedText(slot)
+  if (isForeign(history, slot.confirmedLsn!)) return movedText(slot)
   if (!witness) return slot.confirmedLsn! < quietLsn ? BEHIND : undefined
   if (slot.confirmedLsn! > witness.commitLsn) return undefined
   if (slot.currentLsn <= witness.commitLsn) return BEHIND
@@ -78,6 +78,6 @@ export function resumed(position: Position, slot: Slot, { systemId, timeline }: 
   return {
     ...position,
     lsn: Math.min(lsn, Math.max(history.quietLsn, slot.confirmedLsn!)),
-    history: withConfirmed({ ...history, systemId, timeline }, slot.confirmedLsn!)
+    history: withSaved({ ...history, systemId, timeline }, slot.confirmedLsn!)
   }
 }

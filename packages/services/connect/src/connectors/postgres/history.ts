@@ -1,6 +1,10 @@
 import { lsnText, type Message, parseLsn } from './pgoutput.ts'
 
+/** These cover a minute or more. A standby copies the slot at least every 30 seconds. */
 const CONFIRMED_MAX = 32
+const SAVED_MAX = 32
+/** A task may have ended before it noticed that the slot was saved at one of its last positions. */
+const UNWATCHED = 3
 
 /** An LSN alone does not identify a place in the WAL: a restored server writes other changes at the same LSNs. */
 interface Origin {
@@ -15,8 +19,10 @@ export interface History extends Origin {
   readonly quietLsn: number
   /** The commit record of the last transaction that has begun to arrive. */
   readonly witness?: Witness | undefined
-  /** The highest positions after `quietLsn` that the slot may have been given, in ascending order. */
+  /** The latest positions after `quietLsn` that the slot may have been given. */
   readonly confirmed?: readonly number[] | undefined
+  /** The latest positions after `quietLsn` at which the slot may have been saved to disk. */
+  readonly saved?: readonly number[] | undefined
   /** Everything that was committed before this time has been read. */
   readonly readUntilMs: number
 }
@@ -49,22 +55,39 @@ export function historyAfter(history: History, message: Message, nowMs: number):
   }
 }
 
-/** Must be applied before a position is stored, and therefore before it is confirmed. */
-export function withConfirmed(history: History, lsn: number): History {
-  const all = [...new Set([...(history.confirmed ?? []), lsn])].filter((one) => one > history.quietLsn)
-  return { ...history, confirmed: all.sort((a, b) => a - b).slice(-CONFIRMED_MAX) }
+const latestOf = ({ quietLsn }: History, earlier: readonly number[] = [], added: readonly number[]): number[] =>
+  [...earlier.filter((one) => !added.includes(one)), ...new Set(added)].filter((one) => one > quietLsn)
+
+/** Must be stored before the position is confirmed. */
+export const withConfirmed = (history: History, lsn: number): History => ({
+  ...history,
+  confirmed: latestOf(history, history.confirmed, [lsn]).slice(-CONFIRMED_MAX),
+  saved: latestOf(history, history.saved, [])
+})
+
+/**
+ * Notes that the server may have saved the slot on its way from `fromLsn` to `lsn`. A crash returns the slot there, and
+ * during a long transaction that can be many confirmations ago.
+ */
+export function withSaved(history: History, lsn: number, fromLsn?: number): History {
+  const { confirmed = [] } = history
+  const passed =
+    fromLsn === undefined
+      ? confirmed.slice(-UNWATCHED)
+      : [fromLsn, ...confirmed.filter((one) => one > fromLsn && one < lsn)]
+  return { ...history, saved: latestOf(history, history.saved, [...passed, lsn]).slice(-SAVED_MAX) }
 }
 
 /** A crash or a failover takes a slot back to a position that it once had. A new slot begins wherever the WAL ends. */
-export function wasNeverConfirmed({ quietLsn, confirmed = [] }: History, lsn: number): boolean {
-  return (
-    lsn > (confirmed.length < CONFIRMED_MAX ? quietLsn : Math.max(quietLsn, confirmed[0]!)) && !confirmed.includes(lsn)
-  )
+export function isForeign({ quietLsn, witness, confirmed = [], saved = [] }: History, lsn: number): boolean {
+  if (lsn > quietLsn) return !confirmed.includes(lsn) && !saved.includes(lsn)
+  // The witness vouches for earlier positions, but not for one inside its own commit record.
+  return witness !== undefined && witness.commitLsn > 0 && lsn > witness.commitLsn && lsn < quietLsn
 }
 
 /** Includes the position's LSN, so that the history is ignored if somebody edits the offset. */
 export function historyText(history: History, lsn: number): string {
-  const { systemId, timeline, quietLsn, readUntilMs, witness, confirmed = [] } = history
+  const { systemId, timeline, quietLsn, readUntilMs, witness, confirmed = [], saved = [] } = history
   const fields = [
     lsn,
     systemId,
@@ -73,19 +96,20 @@ export function historyText(history: History, lsn: number): string {
     readUntilMs,
     ...(witness ? [witness.commitLsn, witness.timeUs] : [])
   ]
-  return [fields.join(' '), ...confirmed.map((one) => one - quietLsn)].join('+')
+  const distances = (sign: string, all: readonly number[]) => all.map((one) => `${sign}${one - quietLsn}`).join('')
+  return fields.join(' ') + distances('+', confirmed) + distances('@', saved)
 }
 
 export function parseHistory(text: unknown, lsn: number): History | undefined {
-  if (typeof text !== 'string' || !/^\d+(?: \d+){4}(?: \d+ \d+)?(?:\+\d+)*$/.test(text)) return undefined
-  const [head, ...distances] = text.split('+')
-  const fields = head!.split(' ')
+  if (typeof text !== 'string' || !/^\d+(?: \d+){4}(?: \d+ \d+)?(?:[+@]\d+)*$/.test(text)) return undefined
+  const fields = text.split(/[+@]/)[0]!.split(' ')
   const [ownLsn, , timeline, quietLsn, readUntilMs, commitLsn, timeUs] = fields.map(Number)
   if (ownLsn !== lsn) return undefined
   const witness = commitLsn === undefined ? undefined : { commitLsn, timeUs: timeUs! }
-  const confirmed = distances.length > 0 ? distances.map((distance) => quietLsn! + Number(distance)) : undefined
+  const positions = (pattern: RegExp) => text.match(pattern)?.map((distance) => quietLsn! + Number(distance.slice(1)))
   return {
-    confirmed,
+    confirmed: positions(/\+\d+/g),
+    saved: positions(/@\d+/g),
     systemId: fields[1]!,
     timeline: timeline!,
     quietLsn: quietLsn!,

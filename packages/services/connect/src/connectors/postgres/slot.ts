@@ -8,6 +8,8 @@ export interface Slot {
   readonly confirmedLsn: number | null
   readonly currentLsn: number
   readonly retainedBytes: number | null
+  /** What the slot retains. The server saves the slot to disk whenever this changes. */
+  readonly horizon: string
   readonly isLost: boolean
   readonly isFailover: boolean
   readonly isCompatible: boolean
@@ -24,6 +26,7 @@ export async function readSlot(database: Database, config: Config): Promise<Slot
     database,
     `SELECT confirmed_flush_lsn - '0/0' AS "confirmedLsn", wal.lsn - '0/0' AS "currentLsn", active_pid AS pid,
        wal.lsn - restart_lsn AS "retainedBytes", wal_status IS NOT DISTINCT FROM 'lost' AS "isLost", application_name AS holder,
+       concat(restart_lsn, ' ', catalog_xmin) AS horizon,
        plugin = 'pgoutput' AND database = current_database() AS "isCompatible",
        to_jsonb(slot) @> '{"failover": true}' AS "isFailover"
      FROM pg_replication_slots slot LEFT JOIN pg_stat_activity ON pid = active_pid,

@@ -4,26 +4,36 @@ import {
   type History,
   historyAfter,
   historyText,
+  isForeign,
   parseForks,
   parseHistory,
-  wasNeverConfirmed,
-  withConfirmed
+  withConfirmed,
+  withSaved
 } from '../../../src/connectors/postgres/history.ts'
 
 const history: History = { systemId: '7592000000000000123', timeline: 1, quietLsn: 100, readUntilMs: 5 }
 
 test('a history is stored exactly, and ignored if the LSN of its offset was edited', () => {
-  const full = { ...history, confirmed: [150, 200], witness: { commitLsn: 90, timeUs: 1_799_000_000_000_001 } }
+  const full = {
+    ...history,
+    confirmed: [200, 150],
+    saved: [120],
+    witness: { commitLsn: 90, timeUs: 1_799_000_000_000_001 }
+  }
   expect(parseHistory(historyText(full, 200), 200)).toEqual(full)
   expect(parseHistory(historyText(history, 200), 200)).toEqual(history)
   expect(parseHistory(historyText(full, 200), 300)).toBeUndefined()
 })
 
-test('a position counts as never confirmed only where all confirmed ones are remembered', () => {
-  const after = (count: number) =>
-    Array.from({ length: count }, (_, at) => 110 + 10 * at).reduce(withConfirmed, history)
-  const foreign = (known: History) => [95, 100, 105, 110, 400, 405].filter((lsn) => wasNeverConfirmed(known, lsn))
-  expect([foreign(after(30)), foreign(after(40))]).toEqual([[105, 405], [405]])
+test('a position is foreign unless it is remembered', () => {
+  const quiet = Array.from({ length: 40 }, (_, at) => 120 + 10 * at)
+  const known = quiet.reduce(withConfirmed, withSaved({ ...history, witness: { commitLsn: 90, timeUs: 1 } }, 110))
+  const foreign = (...all: number[]) => all.filter((lsn) => isForeign(known, lsn))
+  expect(foreign(90, 96, 100, 104, 110, 124, 400, 404)).toEqual([96, 104, 124, 404])
+  const later = quiet.map((lsn) => lsn + 1000).reduce(withConfirmed, withSaved(known, 420, 400))
+  expect([390, 400, 410, 420, 430].filter((lsn) => isForeign(later, lsn))).toEqual([390, 430])
+  // After a return to a copy, the latest position is not the highest.
+  expect(isForeign(withConfirmed(known, 104), 104)).toBe(false)
 })
 
 test('a keepalive means that everything is read only between transactions', () => {
