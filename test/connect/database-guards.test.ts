@@ -106,6 +106,11 @@ describe.each(['postgres', 'mariadb'] as const)('%s', (engine) => {
       message: expect.stringContaining('delete that row from the copy')
     })
     await database.query('DELETE FROM users WHERE email = 7')
+    if (engine === 'mariadb') {
+      // That looks like a TRUNCATE there, and writing the topic again must not bring the leftover back.
+      await expect(mirror.settle()).rejects.toThrow(/emptied/)
+      await mirror.restart()
+    }
     await mirror.settle()
     expect(await contentOf('users')).toBe('2,7')
   })

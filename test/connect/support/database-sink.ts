@@ -55,13 +55,15 @@ export async function openTask(
   options: ContextOptions & { topicId?: string; committed?: Omit<GroupOffset, 'topic' | 'partition'> } = {}
 ) {
   const { topicId = 'first', committed, ...identity } = options
-  const { sink, context } = await load(database, given, { id: topic.slice(0, 60), name: topic, ...identity })
+  let next = 0
+  const history = { bounds: async () => ({ topicId, starts: [0], ends: [next] }), async *read() {} }
+  const { sink, context } = await load(database, given, { id: topic.slice(0, 60), name: topic, history, ...identity })
   const writer = await sink.open(context)
   const [stored] = await writer.assign(
     [{ topic, partition: 0, topicId }],
     committed ? [{ topic, partition: 0, ...committed }] : []
   )
-  let next = stored?.offset ?? 0
+  next = stored?.offset ?? 0
   return {
     details: context.details,
     stopCount: () => context.tables.size,

@@ -53,6 +53,28 @@ export type TableFact =
     }
   /** The table was missing, or the connector that is named in `leftBy` has written the topic to another table. */
   | { readonly kind: 'away'; readonly topic: string; readonly leftBy?: string }
+  /** `id` is the oid in Postgres and the creation time in MySQL. `files` has the file number of each partition's oid. */
+  | {
+      readonly kind: 'identity'
+      readonly id: string
+      readonly files: Readonly<Record<string, string>>
+      /** A digest of the columns and keys. */
+      readonly definition: string
+      /** A sink is altering the table, which may change its identity. */
+      readonly isAltering?: true
+    }
+  /** The last sink that wrote to this MySQL table left rows in it. */
+  | { readonly kind: 'filled' }
+  /** The identity has changed, and the topic's task has yet to act. Unless `isCertain`, all rows may have been kept. */
+  | { readonly kind: 'replaced'; readonly topic: string; readonly isCertain: boolean; readonly isAltered: boolean }
+  /** Why rows may be wrong. It is shown until the user deletes it, or a read arrives that begins at `starts` or later. */
+  | {
+      readonly kind: 'doubt'
+      readonly topic: string
+      readonly text: string
+      readonly isStop?: boolean
+      readonly starts?: readonly number[]
+    }
   /** The topic's records are skipped. They are written from the topic when the current read has ended. */
   | { readonly kind: 'deferred'; readonly topic: string }
   /** The table has no row that this source wrote before this read only. */
@@ -99,6 +121,9 @@ export type FactOf<Kind extends Fact['kind']> = Extract<Fact, { kind: Kind }>
 export function idOf(fact: Fact): string {
   if (fact.kind === 'read' || fact.kind === 'failure')
     return digestOf([fact.topic, fact.partition, fact.source, fact.isReminder])
+  if (fact.kind === 'identity') return digestOf([fact.kind])
+  if (fact.kind === 'replaced') return digestOf([fact.kind, fact.topic])
+  if (fact.kind === 'doubt') return digestOf([fact.topic, fact.text])
   return digestOf(fact.kind === 'swept' || fact.kind === 'fill' ? [fact.topic, fact.source] : fact)
 }
 

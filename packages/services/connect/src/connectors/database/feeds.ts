@@ -22,7 +22,8 @@ export async function registerFeeds(
   parts: FeedParts,
   table: Table,
   known: TableMemory,
-  feeds: readonly Feed[]
+  feeds: readonly Feed[],
+  offset: number
 ): Promise<TableMemory> {
   const { database, settings, facts, connector, topicIds } = parts
   let memory = known
@@ -34,13 +35,42 @@ export async function registerFeeds(
     if (memory.all('began').length === 0)
       await memory.add([{ kind: 'began', topicId }, ...(isFilled ? [{ kind: 'earlier' } as const] : [])])
   }
+  const before = memory.all('writer')
   await memory.add(feeds.map((feed) => ({ kind: 'writer', topicId: topicIds.get(feed.topic) ?? '', ...feed })))
   const { routing } = settings
+  if (memory.all('writer').length > before.length) {
+    // Another task may have registered at the same time.
+    memory = await memory.reload()
+    const { topic } = feeds[0]!
+    const texts = await doubtsOf(parts, table, memory, { topic, before, offset })
+    await memory.add(texts.map((text) => ({ kind: 'doubt', topic, text })))
+  }
   await facts?.put(
     connector,
     feeds.map(({ topic, source }) => ({ kind: 'route', topic, source, routing, table: table.name }))
   )
   return memory
+}
+
+/** Returns why the rows of a table with a key may differ from those of a source that has just registered. */
+async function doubtsOf(
+  { settings, facts, connector }: FeedParts,
+  table: Table,
+  memory: TableMemory,
+  { topic, before, offset }: { topic: string; before: readonly Feed[]; offset: number }
+): Promise<string[]> {
+  if (settings.insertMode === 'insert' || settings.keyMode === 'kafka' || table.uniqueKeys.length === 0) return []
+  const name = tableText(table.name)
+  const countOf = (feeds: readonly Feed[]): number => new Set(feeds.map((one) => `${one.topic} ${one.origin}`)).size
+  if (memory.isShared(topic)) {
+    const text = `Several sources write to ${name}. Rows with equal keys overwrite each other, and rows that a source has deleted may remain if its topic is compacted.`
+    const isNews = before.length < 2 || countOf(memory.all('writer')) > countOf(before)
+    return isNews && !memory.all('doubt').some((one) => one.text === text) ? [text] : []
+  }
+  if (offset === 0 || before.length + memory.all('earlier').length + memory.all('fill').length > 0) return []
+  const routes = ((await facts?.about(connector, ['route'])) ?? []).filter((one) => one.topic === topic)
+  const hasMoved = routes.length > 0 && routes.every(({ routing }) => routing !== settings.routing)
+  return hasMoved ? [`The connector wrote earlier records of ${topic} to another table, so ${name} may lack rows.`] : []
 }
 
 /** Returns whether a decision about this change needs the current facts. */

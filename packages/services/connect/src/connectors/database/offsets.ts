@@ -153,7 +153,7 @@ export class StoredOffsets {
   }
 
   /**
-   * Must be the first statement of a transaction. Its row locks block a new task's `claim` until the transaction ends.
+   * Must be the first write of a transaction. Its row locks block a new task's `claim` until the transaction ends.
    */
   async advance(ends: readonly KafkaOffset[]): Promise<void> {
     if (ends.length === 0) return

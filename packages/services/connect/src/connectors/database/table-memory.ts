@@ -1,7 +1,21 @@
 import type { Database, TableName } from './database.ts'
 import { type FactOf, type Facts, factsTable, type Feed, idOf, type TableFact } from './facts.ts'
 
-const KINDS = ['writer', 'began', 'earlier', 'column', 'key', 'deferred', 'swept', 'fill', 'away'] as const
+const KINDS = [
+  'writer',
+  'began',
+  'earlier',
+  'column',
+  'key',
+  'deferred',
+  'swept',
+  'fill',
+  'away',
+  'identity',
+  'filled',
+  'replaced',
+  'doubt'
+] as const
 
 /** The facts about one table, as they were when they were loaded, and those added through this object. */
 export class TableMemory {

@@ -93,7 +93,8 @@ export class Tables {
     if (cached !== undefined && shapes.size > 0) await this.#describe(target)
     const needsFacts = changes.some(isDecisive) || [...shapes].some(({ fields }) => fields[0]!.schema !== null)
     if (cached !== undefined && needsFacts) target.memory = await target.memory.reload()
-    if (feeds.size > 0) target.memory = await registerFeeds(this.#parts, target.table, target.memory, [...feeds])
+    if (feeds.size > 0)
+      target.memory = await registerFeeds(this.#parts, target.table, target.memory, [...feeds], changes[0]!.offset)
     for (const feed of feeds) target.feeds.add(feed)
     const rows = changes.filter(({ action }) => action !== 'truncate')
     if (newColumns(settings, target.table, rows, (shape) => this.#mappingOf(target, shape).missing).length > 0) {

@@ -14,6 +14,7 @@ import type { Settings } from './config/settings.ts'
 import type { Database } from './database.ts'
 import { Facts } from './facts.ts'
 import { Fills } from './fill/fills.ts'
+import { Replacements } from './fill/replacements.ts'
 import { FirstOffsets } from './first-offsets.ts'
 import { StoredOffsets, wouldBeDoubled } from './offsets.ts'
 import { withRemedy } from './remedies.ts'
@@ -36,6 +37,7 @@ export class DatabaseWriter implements SinkWriter {
   readonly #facts: Facts | undefined
   readonly #firsts: FirstOffsets
   readonly #fills: Fills | undefined
+  readonly #replacements: Replacements | undefined
   readonly #reader: ChangeReader
   readonly #tables: Tables
   readonly #order: StepOrder
@@ -57,6 +59,7 @@ export class DatabaseWriter implements SinkWriter {
     this.#facts = stores?.facts
     this.#firsts = new FirstOffsets(context.state, settings.url)
     this.#fills = stores && new Fills({ context, settings, database, ...stores })
+    this.#replacements = stores && new Replacements({ context, settings, database, ...stores })
     this.#reader = new ChangeReader(settings)
     this.#tables = new Tables({
       database,
@@ -69,7 +72,13 @@ export class DatabaseWriter implements SinkWriter {
     this.#order = new StepOrder(database)
     this.#turns = turns
     this.#version = turns.version
-    this.#reads = new EndedReads({ ...parts, onWritten: (read) => this.#fills?.complete(read) })
+    this.#reads = new EndedReads({
+      ...parts,
+      onWritten: async (read) => {
+        await this.#fills?.complete(read)
+        await this.#replacements?.complete(read)
+      }
+    })
   }
 
   /** `connect` opens another connection, on which rows are removed. */
@@ -99,6 +108,7 @@ export class DatabaseWriter implements SinkWriter {
     for (const { topic, topicId } of partitions) this.#topicIds.set(topic, topicId)
     this.#checkedTopics.clear()
     const stored = await this.#turns.together(async () => {
+      await this.#replacements?.assign(partitions, committed)
       await this.#fills?.assign(partitions, committed)
       return (await this.#offsets?.claim(partitions, committed)) ?? []
     })
@@ -136,6 +146,7 @@ export class DatabaseWriter implements SinkWriter {
     try {
       await (this.#offsets?.check() ?? this.#database.query('SELECT 1'))
       await this.#fills?.check()
+      await this.#replacements?.check()
     } catch (error) {
       if (!(error instanceof TableError)) throw error
       // The sink's own table concerns all topics. If it is missing, the next task creates it.
@@ -161,11 +172,18 @@ export class DatabaseWriter implements SinkWriter {
     const steps = await this.#tables.plan(changes)
     await database.query('BEGIN')
     try {
+      if ((await this.#replacements?.areKnown(steps)) === false) {
+        await database.query('ROLLBACK')
+        await this.#replacements!.review(steps)
+        await database.query('BEGIN')
+      }
       await this.#offsets?.advance(ends)
       await this.#order.run(steps, (step) => runStep(database, step, this.#settings, counts))
+      await this.#replacements?.beforeCommit(steps)
       await database.commit()
     } catch (error) {
       this.#tables.forget()
+      this.#replacements?.forget()
       // After any other error, the task closes the connection, which ends the transaction.
       if (error instanceof RecordError || error instanceof TableError) await database.query('ROLLBACK')
       if (!(error instanceof RecordError)) throw error

@@ -2,12 +2,14 @@ import { entryOf } from '@gregor/base'
 import { RecordError } from '@gregor/data'
 import { TableError } from '../../../kit/index.ts'
 import type { Settings } from '../config/settings.ts'
-import { type Table, type TableName, tableText } from '../database.ts'
+import { type Database, type Table, type TableName, tableText } from '../database.ts'
+import { keepingIdentity } from '../fill/identity.ts'
 import { encoderOf } from '../rows/cells.ts'
 import type { Change } from '../rows/changes.ts'
 import { Mapping } from '../rows/mapping.ts'
 import { type NewColumn, newColumns } from '../rows/new-columns.ts'
 import type { Shape } from '../rows/shapes.ts'
+import { hasRows } from '../table-memory.ts'
 import { failedStatement } from './alterations.ts'
 import type { Evolving } from './follow-columns.ts'
 
@@ -45,16 +47,23 @@ export async function addColumns(evolving: Evolving, changes: readonly Change[])
     (column, at) =>
       `${database.quote(column.name)} ${column.type}${at < firstDefaulted ? '' : defaultOf(evolving, column)}`
   )
+  const defaulted = columns.filter((column, at) => at >= firstDefaulted && defaultOf(evolving, column) !== '')
   const sql = isNew
     ? `CREATE TABLE ${table} (${definitions.join(', ')}${keyCount === 0 ? '' : `, PRIMARY KEY (${key.join(', ')})`})${database.tableOptions}`
     : `ALTER TABLE ${table} ${definitions.map((text) => `ADD COLUMN ${text}`).join(', ')}`
-  const failure = await database.query(sql).then(
+  const failure = await (
+    isNew ? database.query(sql) : keepingIdentity(database, name, memory, () => database.query(sql))
+  ).then(
     () => undefined,
     (error: unknown) => error
   )
   const after = await database.describe(name)
   if (failure === undefined) {
     if (after === undefined) throw new TableError(missingTableMessage(name, settings))
+    if (!isNew && defaulted.length > 0 && !(await isEmpty(database, after))) {
+      const text = `The rows that ${tableText(name)} already had got the schema's default in ${defaulted.map((one) => one.name).join(', ')}, and the source may have other values.`
+      await memory.add([{ kind: 'doubt', topic: changes[0]!.feed.topic, text }])
+    }
     return after
   }
   // Another task may have changed the table at the same time.
@@ -66,6 +75,9 @@ export async function addColumns(evolving: Evolving, changes: readonly Change[])
     failure
   )
 }
+
+const isEmpty = async (database: Database, table: Table): Promise<boolean> =>
+  (await database.isAllowed(table, 'SELECT')) && !(await hasRows(database, table.name))
 
 /** Returns the DEFAULT clause for an added column. Existing rows need it, because the source sends no events for them. */
 function defaultOf({ database }: Evolving, { schema, type }: NewColumn): string {

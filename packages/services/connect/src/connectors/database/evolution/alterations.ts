@@ -1,6 +1,8 @@
 import { asError } from '@gregor/base'
 import { TableError } from '../../../kit/index.ts'
 import { type Database, type TableName, tableText } from '../database.ts'
+import { keepingIdentity } from '../fill/identity.ts'
+import type { TableMemory } from '../table-memory.ts'
 
 export interface Definition {
   /** With its length or precision. */
@@ -81,10 +83,12 @@ export class Alterations {
   }
 
   /** `cause` is a clause that says why the statement is needed. */
-  async run(sql: string, cause: string): Promise<void> {
-    await this.#database.query(sql).catch((error: unknown) => {
-      throw failedStatement(this.#needs(cause), sql, error)
-    })
+  async run(sql: string, cause: string, memory: TableMemory): Promise<void> {
+    await keepingIdentity(this.#database, this.#name, memory, () => this.#database.query(sql)).catch(
+      (error: unknown) => {
+        throw failedStatement(this.#needs(cause), sql, error)
+      }
+    )
   }
 
   refusal(sql: string, cause: string): TableError {

@@ -86,7 +86,7 @@ export async function followColumns(evolving: Evolving, shape: Shape): Promise<F
   let isAltered = false
   const alter = async (sql: string, cause: string): Promise<void> => {
     if (!settings.canEvolve) throw alterations.refusal(sql, cause)
-    await alterations.run(sql, cause)
+    await alterations.run(sql, cause, memory)
     alterations = await Alterations.of(database, table.name)
     isAltered = true
   }
@@ -118,14 +118,14 @@ export async function followColumns(evolving: Evolving, shape: Shape): Promise<F
 
 /** A schema need not say whether the source allows NULL, so a column keeps NOT NULL until a row has one. */
 export async function followNulls(
-  { database, table }: Evolving,
+  { database, table, memory }: Evolving,
   { shape, values, unavailable }: Change,
   { required }: Fit
 ): Promise<void> {
   for (const [name, index] of required) {
     if (values[index] !== null || unavailable?.includes(shape.fields[index]!.name)) continue
     const alterations = await Alterations.of(database, table.name)
-    await alterations.run(alterations.allowNull(name), `the source has a NULL in ${name}`)
+    await alterations.run(alterations.allowNull(name), `the source has a NULL in ${name}`, memory)
     required.delete(name)
   }
 }
@@ -150,7 +150,7 @@ export async function settleColumns(
       if (known(await memory.reload()).length !== known(memory).length) return
       turns.version++
       if (!isSameType(alterations.columns.get(name)!.type, type))
-        await alterations.run(alterations.retype(name, type), `the source's column ${name} has a new type`)
+        await alterations.run(alterations.retype(name, type), `the source's column ${name} has a new type`, memory)
       await memory.remove(known(memory).filter((one) => one.type !== type))
     })
   }

@@ -56,6 +56,6 @@ export async function followKey(evolving: Evolving, shape: Shape): Promise<'unch
   if (!settings.canEvolve || memory.isShared(topic)) throw alterations.refusal(alterations.rekey(key), KEY_CHANGE)
   // Other partitions may still have records with the old key, and the rows may not have the new key's values yet.
   if (memory.isDurable && memory.isRead(topic) && (await hasRows(database, table.name))) return 'deferred'
-  await alterations.run(alterations.rekey(key), KEY_CHANGE)
+  await alterations.run(alterations.rekey(key), KEY_CHANGE, memory)
   return 'altered'
 }

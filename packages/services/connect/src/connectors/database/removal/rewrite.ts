@@ -4,6 +4,7 @@ import { Alterations } from '../evolution/alterations.ts'
 import { clearedColumns, encodingsOf, fieldsOf, settleColumns } from '../evolution/follow-columns.ts'
 import { isKeyOutdated, isSameKey, KEY_CHANGE, keyOf } from '../evolution/follow-key.ts'
 import type { FactOf } from '../facts.ts'
+import { noteRows } from '../fill/identity.ts'
 import { deleteAll, guardedAmong, referencesTo } from '../references.ts'
 import { type Change, isWrite, startsOver } from '../rows/changes.ts'
 import { Mapping } from '../rows/mapping.ts'
@@ -49,6 +50,7 @@ export async function rewrite(removal: Removal, key: readonly string[]): Promise
   await turns.alone(async () => {
     await writeUntil(await removal.fence())
     await memory.remove(memory.all('deferred', read.topic))
+    await noteRows(database, removal.table.name, memory)
     turns.version++
     await database.commit()
   })
@@ -63,7 +65,7 @@ const isFirstOf = ({ read }: Removal, change: Change, hasBegun: boolean): boolea
 async function prepareTable(removal: Removal, key: readonly string[]): Promise<void> {
   const { database, memory, read, table } = removal
   const alterations = await Alterations.of(database, table.name)
-  const rekey = (): Promise<void> => alterations.run(alterations.rekey(key), KEY_CHANGE)
+  const rekey = (): Promise<void> => alterations.run(alterations.rekey(key), KEY_CHANGE, memory)
   const isOutdated = isKeyOutdated(removal, read.topic, key, alterations.primaryKey)
   // Rows that have the new key stay, together with the values of columns that the user has added.
   const failure = isOutdated && key.length > 0 ? await rekey().catch(unlessBrief) : undefined
@@ -74,6 +76,7 @@ async function prepareTable(removal: Removal, key: readonly string[]): Promise<v
   await deleteAll(database, table, await guardedAmong(database, await referencesTo(database, table.name), memory))
   await confirmSole(removal)
   if (!isOutdated) return
+  await noteRows(database, table.name, memory)
   await rekey()
   // MySQL commits before it alters a table.
   if (database.engine === 'mysql') await database.query('BEGIN')

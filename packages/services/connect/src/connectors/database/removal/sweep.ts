@@ -3,6 +3,7 @@ import { TableError } from '../../../kit/index.ts'
 import { fieldsOf, isCopy, settleColumns } from '../evolution/follow-columns.ts'
 import { isSameKey, keyOf } from '../evolution/follow-key.ts'
 import type { FactOf, Feed } from '../facts.ts'
+import { noteRows } from '../fill/identity.ts'
 import { guardedAmong, referencesTo } from '../references.ts'
 import { type Change, isWrite } from '../rows/changes.ts'
 import type { Shape } from '../rows/shapes.ts'
@@ -115,6 +116,7 @@ export class Sweep {
         await database.query('BEGIN')
         await removal.fence()
         const hadKeys = await keys.deleteRows(CHUNK_ROWS, guarded)
+        await noteRows(database, table.name, memory)
         await database.commit()
         return hadKeys
       })
