@@ -17,6 +17,23 @@ const budgets = { firstLoad: 60_000, everything: 150_000 }
 /** A lower `memLevel` makes zlib start new Huffman tables more often, which suits minified code. */
 const GZIP = { level: 9, memLevel: 6 }
 
+/** Each file is compressed separately, so small pages take less space if they share a file. */
+const groups = [
+  { name: 'ui', test: /console[\\/]src[\\/](?:ui|io)[\\/]|node_modules[\\/]@?preact/ },
+  // The pages of topics and groups share these files with the pages below, which they should not load.
+  { name: 'parts', test: /src[\\/]areas[\\/](?!charts|overview|sql)/, minShareCount: 2 },
+  {
+    name: 'cluster',
+    test: /src[\\/]areas[\\/](?:access|brokers|connectors|jobs|links|moves|quorum|transactions)[\\/]index/
+  }
+]
+
+/** uPlot's static helpers keep its bar, step and spline charts in the bundle. The console draws only straight lines. */
+const omitPlotHelpers = {
+  name: 'omit-plot-helpers',
+  transform: (code, id) => (id.endsWith('uPlot.esm.js') ? code.replace(/^uPlot\.assign = [^]*(?=^export )/m, '') : null)
+}
+
 /**
  * Writes only the gzipped form of each file (NAME.gz), which keeps the package small. Every file name except index.html
  * contains a hash.
@@ -57,7 +74,7 @@ async function scripts() {
     input: { main: join(sources, 'main.tsx') },
     platform: 'browser',
     transform: { define: { RUNBOOKS: JSON.stringify(runbooks()) } },
-    plugins: [licenses('licenses.txt')],
+    plugins: [omitPlotHelpers, licenses('licenses.txt')],
     onLog: (level, log, handle) => handle(log.code === 'UNRESOLVED_IMPORT' ? 'error' : level, log)
   })
   const { output } = await bundle.generate({
@@ -67,7 +84,7 @@ async function scripts() {
     hashCharacters: 'hex',
     entryFileNames: '[name]-[hash].js',
     chunkFileNames: '[name]-[hash].js',
-    codeSplitting: { groups: [{ name: 'ui', test: /console[\\/]src[\\/](?:ui|io)[\\/]|node_modules[\\/]@?preact/ }] }
+    codeSplitting: { groups }
   })
   await bundle.close()
   return output
