@@ -1,8 +1,8 @@
 import { execFileSync } from 'node:child_process'
 import { writeFile } from 'node:fs/promises'
 
-/** The npm package includes the manual's images. With a palette, they look the same and are a third of the size. */
-export async function saveScreenshot(page, path) {
+/** The npm package includes the manual's images, and a small palette makes them much smaller. */
+export async function saveScreenshot(page, path, colours = 16) {
   const input = await page.screenshot({ caret: 'initial' })
-  await writeFile(path, execFileSync('pngquant', ['--strip', '--nofs', '--speed', '1', '-'], { input }))
+  await writeFile(path, execFileSync('pngquant', [`${colours}`, '--strip', '--nofs', '--speed', '1', '-'], { input }))
 }

@@ -77,10 +77,10 @@ async function photograph() {
   const browser = await launchChromium()
   try {
     const page = await browser.newPage({ viewport: { width: 1280, height: 660 } })
-    const save = (name) => saveScreenshot(page, join(images, `console-${name}.png`))
+    const save = (name, colours) => saveScreenshot(page, join(images, `console-${name}.png`), colours)
     await page.goto(url)
     await page.getByText(/^Group refunds is .* behind/).waitFor()
-    await save('overview')
+    await save('overview', 32)
     await page.emulateMedia({ colorScheme: 'dark' })
     await page.setViewportSize({ width: 1280, height: 900 })
     await page.goto(`${url}#/topics/flights`)

@@ -89,7 +89,7 @@ export async function referencePages(): Promise<ReferencePage[]> {
       await httpReference()
     ),
     page('admin-api.md', 'Admin API', adminApiIntroduction, adminApiReference(operations)),
-    { name: 'openapi.json', text: `${JSON.stringify(openApi(operations), undefined, 2)}\n` },
+    { name: 'openapi.json', text: `${shallowJson(openApi(operations), 3)}\n` },
     page(
       'errors.md',
       'Errors',
@@ -169,4 +169,14 @@ function accessText(needs: readonly Need[]): string {
       return remarks.length === 0 ? wanted : `${wanted} (${remarks.join('; ')})`
     })
     .join('; ')
+}
+
+/** Indents only the outer `levels`, so that each operation takes one line. The package includes the file. */
+function shallowJson(value: unknown, levels: number, indent = ''): string {
+  if (levels === 0 || typeof value !== 'object' || value === null || Array.isArray(value)) return JSON.stringify(value)
+  const inner = `${indent}  `
+  const members = Object.entries(value)
+    .filter(([, member]) => member !== undefined)
+    .map(([key, member]) => `${inner}${JSON.stringify(key)}: ${shallowJson(member, levels - 1, inner)}`)
+  return `{\n${members.join(',\n')}\n${indent}}`
 }
