@@ -15,6 +15,7 @@ export { ConnectionMemory } from './memory/connection-memory.ts'
 export { brokerMetrics } from './metrics.ts'
 export type { BrokerRequest, ServeBrokerRequest } from './requests/broker-requests.ts'
 export type {
+  AnswerLink,
   AdminForwarder,
   BrokerPort,
   BrokerPorts,

@@ -14,6 +14,7 @@ import type { GroupCoordinator, ShareStates, TransactionCoordinator } from '@gre
 import type { MetadataDelta, MetadataImage } from '@gregor/metadata'
 import type { Api, RecordsFault } from '@gregor/protocol'
 import type { ForwardWrites, Replicas } from '@gregor/replication'
+import type { ClientConnection } from './requests/request-context.ts'
 
 /** The cluster metadata that this broker has applied so far. */
 export interface MetadataSource {
@@ -203,8 +204,19 @@ export interface BrokerPorts {
   /** Absent if the broker runs no jobs. */
   readonly sinkState?: SinkState | undefined
   readonly forwardWrites: ForwardWrites
+  /** Absent if the broker has no links. */
+  readonly answerLink?: AnswerLink | undefined
   readonly controller: AdminForwarder & ProducerIdAllocator
 }
+
+/** Runs a call that a link makes to its source, with the permissions of the link's user. The input is JSON. */
+export type AnswerLink = (
+  client: Pick<ClientConnection, 'principal' | 'remoteAddress' | 'remotePort' | 'listener'> & {
+    readonly clientId: string
+  },
+  name: string,
+  input: string
+) => Promise<{ readonly status: number; readonly body: Buffer }>
 
 /** Looks up a sink connector by name. A paused or stopped sink is `idle`. Rejects if the answer is not known now. */
 export type SinkState = (name: string) => Promise<'running' | 'idle' | 'absent'>

@@ -13,6 +13,7 @@ import type { LinkContext, LinkPart, RecordCopier, StateCopier } from './parts.t
 import type { LinkPorts } from './ports.ts'
 import { RecordCopiers } from './records/record-copier.ts'
 import { type PartitionReport, unlessSilent } from './reports.ts'
+import { sourceCalls } from './served/table.ts'
 import type { SourceSettings } from './source.ts'
 import { LinkStateCopier } from './state/state-copier.ts'
 
@@ -65,8 +66,8 @@ export class Links {
     run: (_, { command }) => this.#commands.run(command)
   })
 
-  /** The calls that `Links` on other brokers make to this one. */
-  readonly calls: readonly NodeCall[] = [this.#report, this.#offsetsAge, this.#checkSource, this.#command]
+  /** The calls that `Links` on other brokers, and in other clusters, make to this one. */
+  readonly calls: readonly NodeCall[]
 
   constructor(ports: LinkPorts, onStop: () => void = () => {}) {
     this.#context = {
@@ -84,6 +85,7 @@ export class Links {
     })
     this.#parts = [this.#commands, this.#records, this.#state, this.#forwarder]
     this.#onStop = onStop
+    this.calls = [this.#report, this.#offsetsAge, this.#checkSource, this.#command, ...sourceCalls(this.#context)]
   }
 
   apply(delta: MetadataDelta): void {

@@ -64,4 +64,6 @@ export interface SyncReport {
   /** Users that have copied ACLs, or have credentials at the source, but have no credentials here. */
   readonly missingUsers: readonly string[]
   readonly problems: readonly (LinkProblem & { readonly topic?: string | undefined })[]
+  /** What an application would not find here after a change of sides, as of the last contact with the source. */
+  readonly differences: SyncReport['problems']
 }

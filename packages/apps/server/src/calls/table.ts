@@ -7,6 +7,7 @@ export type Calls = readonly NodeCall<CallContext>[]
 /** The calls of each service. Their names start with the key and a dot, so that a call loads only its own service. */
 const services = new Map<string, (wiring: Wiring) => Promise<Calls>>([
   ['links', ({ running }) => running().links.calls()],
+  ['source', ({ running }) => running().links.calls()],
   ['jobs', async () => (await import('@gregor/jobs')).jobCalls],
   ['console', async () => (await import('@gregor/console-api')).consoleCalls]
 ])

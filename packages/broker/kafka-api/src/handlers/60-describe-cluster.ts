@@ -12,7 +12,7 @@ import { serve } from '../requests/api-registry.ts'
 import type { PortsOf } from '../requests/handler-ports.ts'
 import type { RequestContext } from '../requests/request-context.ts'
 
-type Ports = PortsOf<'nodeId' | 'metadata' | 'startingBrokers'>
+type Ports = PortsOf<'nodeId' | 'metadata' | 'startingBrokers' | 'answerLink'>
 
 /** Types of endpoints (KIP-919). */
 const EndpointType = { broker: 1, controller: 2 } as const
@@ -25,6 +25,7 @@ const EndpointType = { broker: 1, controller: 2 } as const
  *   the controller, as in Metadata.
  * - A starting broker delays the response for up to five seconds, until the controller has unfenced it.
  * - Controllers have no endpoints for clients, so a request for controller endpoints gets MISMATCHED_ENDPOINT_TYPE.
+ * - A request with `callName` is a call from a link in another cluster. The call checks its own permissions.
  *
  * Version notes:
  * - v1: endpoint type (KIP-919); v2: fenced brokers on request (KIP-1073)
@@ -32,7 +33,12 @@ const EndpointType = { broker: 1, controller: 2 } as const
 export const describeClusterHandler = serve(DescribeClusterApi, (ports: Ports) => ({
   handle: async (request, context) => {
     await ports.startingBrokers.awaitLeaders(() => [])
-    return describeCluster(ports, request, context)
+    const response = describeCluster(ports, request, context)
+    if (request.callName === null || ports.answerLink === undefined) return response
+    const { principal, remoteAddress, remotePort, listener } = context.connection
+    const client = { principal, remoteAddress, remotePort, listener, clientId: context.clientId }
+    const { status, body } = await ports.answerLink(client, request.callName, request.callInput?.toString() ?? '')
+    return { ...response, callStatus: status, callReply: body }
   },
   failed: (failure) => ({ ...failure, clusterId: '', controllerId: NO_BROKER, brokers: [] })
 }))

@@ -2,7 +2,7 @@ import { setMaxListeners } from 'node:events'
 import { asError, onAbort, within } from '@gregor/base'
 import { type BrokerInside, LogLimiter } from '@gregor/kafka-api'
 import { brokerPrincipal, kinds } from '@gregor/metadata'
-import { callNameIn, type NodeCall, replyTo } from '@gregor/runtime/calls'
+import { callNameIn, type NodeCall, replyTo, SOURCE_CALL_PREFIX, urlOfCall } from '@gregor/runtime/calls'
 import { Admission, type Login } from '../access/admission.ts'
 import { checkBrowserRules, isAdminApi, isFromConsole } from '../access/browser-rules.ts'
 import type { SessionQuorum } from '../access/console-sessions.ts'
@@ -102,6 +102,14 @@ export class HttpService {
         throw this.#httpError(error, incoming)
       })
     })
+  }
+
+  /** Only the calls that are meant for links can be reached in this way. */
+  async answerLink(client: Client, name: string, body: string): Promise<WholeResponse> {
+    if (!name.startsWith(SOURCE_CALL_PREFIX)) return whole(errorResponse(unknownPath(name)))
+    return this.#relay
+      .ask(this.node.nodeId, client, { method: 'POST', url: urlOfCall(name), body })
+      .catch((error: unknown) => whole(errorResponse(new HttpError(503, asError(error).message))))
   }
 
   acceptRelay(stream: AcceptedRelay): void {

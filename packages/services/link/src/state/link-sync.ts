@@ -17,7 +17,7 @@ export class LinkSync {
   readonly #acls: AclCopier
   readonly #offsets: OffsetCopier
   readonly #watch: FailoverWatch
-  readonly #runners: Readonly<Record<'topics' | 'acls' | 'schemas' | 'offsets' | 'watch', TaskRunner>>
+  readonly #runners: Readonly<Record<'topics' | 'offsets', TaskRunner> & Record<string, TaskRunner>>
 
   constructor(context: LinkContext, link: string) {
     this.#context = context
@@ -53,17 +53,17 @@ export class LinkSync {
       contactAgeMs: contactMs === -Infinity ? undefined : this.#context.clock.monotonicMs() - contactMs,
       ...this.#offsets.report(),
       missingUsers: this.#acls.missingUsers(),
-      problems: [...new Map(problems).values()]
+      problems: [...new Map(problems).values()],
+      differences: runners.flatMap((runner) => runner.differences)
     }
   }
 
   async copyNow(link: Link, topics: ReadonlySet<string>): Promise<void> {
-    const { topics: first, acls, schemas, offsets } = this.#runners
+    const { topics: first, offsets, watch: _, ...others } = this.#runners
     // Copy the topics before the offsets, because the offsets can refer to new partitions.
     await Promise.all([
       first.runFinal(link, topics).then(() => offsets.runFinal(link, topics)),
-      acls.runFinal(link, topics),
-      schemas.runFinal(link, topics)
+      ...Object.values(others).map((runner) => runner.runFinal(link, topics))
     ])
   }
 

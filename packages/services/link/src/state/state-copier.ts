@@ -4,7 +4,7 @@ import type { LinkContext, StateCopier } from '../parts.ts'
 import type { SyncReport } from '../reports.ts'
 import { LinkSync } from './link-sync.ts'
 
-const emptyReport: SyncReport = { copiedGroups: 0, localGroups: [], missingUsers: [], problems: [] }
+const emptyReport: SyncReport = { copiedGroups: 0, localGroups: [], missingUsers: [], problems: [], differences: [] }
 
 /** Runs a LinkSync for each link while this broker manages links. */
 export class LinkStateCopier implements StateCopier {

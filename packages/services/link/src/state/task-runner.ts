@@ -44,6 +44,11 @@ export class TaskRunner {
     return [this.#failure.problem, ...this.#found]
   }
 
+  get differences(): readonly Problem[] {
+    const link = this.#ports.image.links.get(this.#link)
+    return (link && this.#task.differences?.(link)) ?? []
+  }
+
   /** Runs a final round, which must apply all pending changes for the given topics. */
   runFinal(link: Link, finalTopics: ReadonlySet<string>): Promise<void> {
     // A paused link can be promoted too.

@@ -27,6 +27,11 @@ export interface Task {
   isNeeded(link: Link): boolean
   /** Returns the problems that exist now. A KafkaError is attributed to the source unless it is a ProblemError. */
   run(round: Round): Promise<readonly Problem[]>
+  /**
+   * What the source had in the last round, but this cluster does not have. Unlike a problem, a difference can be
+   * permanent and intended. One with a `topic` matters only if that topic changes sides.
+   */
+  differences?(link: Link): readonly Problem[]
 }
 
 export class ProblemError extends KafkaError {

@@ -99,6 +99,7 @@ export class CommandWorld {
           copiedGroups: 0,
           localGroups: [],
           missingUsers: [],
+          differences: [],
           problems: this.syncProblems
         }),
         copyNow: () => Promise.resolve()

@@ -1,3 +1,3 @@
-export { nodeCall, type NodeCall, requirePermission } from './node-call.ts'
+export { type CallUser, nodeCall, type NodeCall, requirePermission } from './node-call.ts'
 export { type CallPorts, sendCall } from './send-call.ts'
-export { callNameIn, replyTo } from './wire.ts'
+export { callNameIn, replyTo, resultIn, SOURCE_CALL_PREFIX, urlOfCall } from './wire.ts'

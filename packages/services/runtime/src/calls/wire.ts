@@ -16,6 +16,9 @@ export interface CallResponse {
 
 const PREFIX = '/calls/'
 
+/** A link in another cluster may make the calls whose names start with this. */
+export const SOURCE_CALL_PREFIX = 'source.'
+
 export const urlOfCall = (name: string): string => PREFIX + encodeURIComponent(name)
 
 /** Returns undefined if the request is not a call. */

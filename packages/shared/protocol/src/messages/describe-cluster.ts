@@ -11,12 +11,18 @@ export interface DescribeClusterRequest {
   readonly endpointType: number
   /** v2 */
   readonly includeFencedBrokers: boolean
+  /** tag 10000 */
+  readonly callName: string | null
+  /** tag 10001 */
+  readonly callInput: Buffer | null
 }
 
 export interface DescribeClusterRequestInput {
   readonly includeClusterAuthorizedOperations: boolean
   readonly endpointType?: number | undefined
   readonly includeFencedBrokers?: boolean | undefined
+  readonly callName?: string | null | undefined
+  readonly callInput?: Buffer | null | undefined
 }
 
 export interface DescribeClusterResponse {
@@ -29,6 +35,10 @@ export interface DescribeClusterResponse {
   readonly controllerId: number
   readonly brokers: readonly DescribeClusterBroker[]
   readonly clusterAuthorizedOperations: number
+  /** tag 10000 */
+  readonly callStatus: number
+  /** tag 10001 */
+  readonly callReply: Buffer | null
 }
 
 export interface DescribeClusterResponseInput {
@@ -40,6 +50,8 @@ export interface DescribeClusterResponseInput {
   readonly controllerId?: number | undefined
   readonly brokers: readonly DescribeClusterBrokerInput[]
   readonly clusterAuthorizedOperations?: number | undefined
+  readonly callStatus?: number | undefined
+  readonly callReply?: Buffer | null | undefined
 }
 
 export interface DescribeClusterBroker {
@@ -64,8 +76,27 @@ export function decodeDescribeClusterRequest(reader: Reader, version: number): D
   const includeClusterAuthorizedOperations = reader.bool()
   const endpointType: number = version >= 1 ? reader.int8() : 1
   const includeFencedBrokers: boolean = version >= 2 ? reader.bool() : false
-  reader.skipTaggedFields()
-  return { includeClusterAuthorizedOperations, endpointType, includeFencedBrokers }
+  let callName: string | null = null
+  let callInput: Buffer | null = null
+  for (let left = reader.taggedFieldCount(), tag = -1; left > 0; left--) {
+    tag = reader.tag(tag)
+    const end = reader.taggedFieldEnd()
+    switch (tag) {
+      case 10000: {
+        callName = reader.compactNullableString()
+        reader.finishTaggedField(end)
+        break
+      }
+      case 10001: {
+        callInput = reader.compactNullableBytes()
+        reader.finishTaggedField(end)
+        break
+      }
+      default:
+        reader.skipTaggedField(end)
+    }
+  }
+  return { includeClusterAuthorizedOperations, endpointType, includeFencedBrokers, callName, callInput }
 }
 
 export function encodeDescribeClusterRequest(writer: Writer, message: DescribeClusterRequestInput, version: number): void {
@@ -80,7 +111,23 @@ export function encodeDescribeClusterRequest(writer: Writer, message: DescribeCl
   if (version >= 2) {
     writer.bool(includeFencedBrokers)
   } else if (includeFencedBrokers !== false) notInVersion('DescribeClusterRequest.includeFencedBrokers', version)
-  writer.uvarint(0)
+  const callName = message.callName ?? null
+  const callInput = message.callInput ?? null
+  {
+    const hasCallName = callName !== null
+    const hasCallInput = callInput !== null
+    writer.uvarint((hasCallName ? 1 : 0) + (hasCallInput ? 1 : 0))
+    if (hasCallName) {
+      const start = writer.beginTaggedField(10000)
+      writer.compactNullableString(callName)
+      writer.finishTaggedField(start)
+    }
+    if (hasCallInput) {
+      const start = writer.beginTaggedField(10001)
+      writer.compactNullableBytes(callInput)
+      writer.finishTaggedField(start)
+    }
+  }
 }
 
 export function decodeDescribeClusterResponse(reader: Reader, version: number): DescribeClusterResponse {
@@ -94,8 +141,27 @@ export function decodeDescribeClusterResponse(reader: Reader, version: number): 
   const brokers: DescribeClusterBroker[] = []
   for (let left = reader.compactArrayCount(11); left > 0; left--) brokers.push(decodeDescribeClusterBroker(reader, version))
   const clusterAuthorizedOperations = reader.int32()
-  reader.skipTaggedFields()
-  return { throttleTimeMs, errorCode, errorMessage, endpointType, clusterId, controllerId, brokers, clusterAuthorizedOperations }
+  let callStatus: number = 404
+  let callReply: Buffer | null = null
+  for (let left = reader.taggedFieldCount(), tag = -1; left > 0; left--) {
+    tag = reader.tag(tag)
+    const end = reader.taggedFieldEnd()
+    switch (tag) {
+      case 10000: {
+        callStatus = reader.int16()
+        reader.finishTaggedField(end)
+        break
+      }
+      case 10001: {
+        callReply = reader.compactNullableBytes()
+        reader.finishTaggedField(end)
+        break
+      }
+      default:
+        reader.skipTaggedField(end)
+    }
+  }
+  return { throttleTimeMs, errorCode, errorMessage, endpointType, clusterId, controllerId, brokers, clusterAuthorizedOperations, callStatus, callReply }
 }
 
 export function encodeDescribeClusterResponse(writer: Writer, message: DescribeClusterResponseInput, version: number): void {
@@ -119,7 +185,23 @@ export function encodeDescribeClusterResponse(writer: Writer, message: DescribeC
   for (const element of brokers) encodeDescribeClusterBroker(writer, element, version)
   const clusterAuthorizedOperations = message.clusterAuthorizedOperations ?? -2147483648
   writer.int32(clusterAuthorizedOperations)
-  writer.uvarint(0)
+  const callStatus = message.callStatus ?? 404
+  const callReply = message.callReply ?? null
+  {
+    const hasCallStatus = callStatus !== 404
+    const hasCallReply = callReply !== null
+    writer.uvarint((hasCallStatus ? 1 : 0) + (hasCallReply ? 1 : 0))
+    if (hasCallStatus) {
+      const start = writer.beginTaggedField(10000)
+      writer.int16(callStatus)
+      writer.finishTaggedField(start)
+    }
+    if (hasCallReply) {
+      const start = writer.beginTaggedField(10001)
+      writer.compactNullableBytes(callReply)
+      writer.finishTaggedField(start)
+    }
+  }
 }
 
 export function decodeDescribeClusterBroker(reader: Reader, version: number): DescribeClusterBroker {

@@ -1,6 +1,7 @@
-import type { Logger } from '@gregor/base'
+import { asError, type Logger } from '@gregor/base'
 import type { HttpNode } from '@gregor/http'
 import type { HttpService, HttpServiceOptions, NodeExchange } from '@gregor/http/server'
+import type { AnswerLink } from '@gregor/kafka-api'
 import type { PeerHandlers } from '@gregor/rpc'
 
 /** The components of a node that the HTTP services need. */
@@ -36,6 +37,12 @@ export class LazyHttp {
   readonly node = async (): Promise<HttpNode> => (await this.#load()).service.node
 
   readonly serve = async (exchange: NodeExchange): Promise<void> => (await this.#load()).serve(exchange)
+
+  readonly answerLink: AnswerLink = (...call) =>
+    this.#load().then(
+      ({ service }) => service.answerLink(...call),
+      (error: unknown) => ({ status: 503, body: Buffer.from(JSON.stringify({ message: asError(error).message })) })
+    )
 
   readonly acceptRelay: PeerHandlers['relay'] = (stream) => {
     this.#load().then(

@@ -1,6 +1,9 @@
-import { api, array, bool, int16, int32, int8, string, struct } from '../schema.ts'
+import { api, array, bool, bytes, FIRST_OWN_TAG, int16, int32, int8, string, struct } from '../schema.ts'
 
-/** Returns the cluster id and the brokers or controllers. Version 2 can also list fenced brokers. */
+/**
+ * Returns the cluster id and the brokers or controllers. Version 2 can also list fenced brokers. Gregor's tagged fields
+ * carry a link's call to its source, which Kafka skips.
+ */
 export const describeCluster = api({
   key: 60,
   name: 'DescribeCluster',
@@ -9,7 +12,9 @@ export const describeCluster = api({
   request: [
     bool('includeClusterAuthorizedOperations', '0+'),
     int8('endpointType', '1+', { default: 1 }),
-    bool('includeFencedBrokers', '2+')
+    bool('includeFencedBrokers', '2+'),
+    string('callName', '0+', { nullable: '0+', tag: FIRST_OWN_TAG, default: null }),
+    bytes('callInput', '0+', { nullable: '0+', tag: FIRST_OWN_TAG + 1, default: null })
   ],
   response: [
     int32('throttleTimeMs', '0+'),
@@ -29,6 +34,8 @@ export const describeCluster = api({
         bool('isFenced', '2+')
       ])
     ),
-    int32('clusterAuthorizedOperations', '0+', { default: -2147483648 })
+    int32('clusterAuthorizedOperations', '0+', { default: -2147483648 }),
+    int16('callStatus', '0+', { tag: FIRST_OWN_TAG, default: 404 }),
+    bytes('callReply', '0+', { nullable: '0+', tag: FIRST_OWN_TAG + 1, default: null })
   ]
 })
