@@ -2,6 +2,7 @@ import type { BrokerId, PartitionIndex, TopicId } from '@gregor/base'
 import type { ScramMechanism } from '@gregor/protocol'
 import { aclOfText, aclText } from '../acls/acl.ts'
 import type { DelegationToken } from '../delegation-tokens.ts'
+import type { StoredCut } from '../links/cuts.ts'
 import type { Link, LinkIncident, Mirror } from '../links/types.ts'
 import type { Leftover, TopicOrigin } from '../tier/types.ts'
 import { base64, codec, fields, json, list, marker, number, scramCredential, text } from './codecs.ts'
@@ -110,7 +111,9 @@ export const kinds = {
    */
   recoveryPoints: kind(1_040, { name: text(), key: text<TopicId | 'shared'>(), value: list(' ', number()) }),
   /** See `ConfigurationsImage`. */
-  sharedMinInsyncRacks: kind(1_040, { name: '', key: 'min.insync.racks', value: text() })
+  sharedMinInsyncRacks: kind(1_040, { name: '', key: 'min.insync.racks', value: text() }),
+  /** By link. Only a mirror with transactions has a cut. */
+  cuts: kind(1_041, { name: text(), key: topicId, value: json<Omit<StoredCut, 'topicId'>>() })
 }
 
 /** A row of `kinds`, for code that walks the table. */

@@ -1,5 +1,6 @@
 import type { TopicId } from '@gregor/base'
 import type { Acl } from '../acls/acl.ts'
+import type { StoredCut } from './cuts.ts'
 
 /** A link copies topics from another cluster, which is called the source. Links are stored as JSON. */
 export interface Link {
@@ -192,5 +193,16 @@ export type LinkChange =
   | { readonly kind: 'add-incident'; readonly link: string; readonly incident: LinkIncident }
   /** Replaces all recovery points of the link. */
   | { readonly kind: 'store-recovery-points'; readonly link: string; readonly points: readonly StoredRecoveryPoint[] }
+  /**
+   * Replaces the cuts of these topics, and raises `gregor.version` to 7 if necessary. The whole change is rejected if a
+   * mirror is closing or writable, or if its `epochSumOf` has changed since its leaders reported their progress.
+   */
+  | {
+      readonly kind: 'store-cuts'
+      readonly link: string
+      readonly cuts: readonly (StoredCut & { readonly epochSum: number })[]
+    }
+  | { readonly kind: 'forget-cut'; readonly link: string; readonly topicId: TopicId }
+  /** Also forgets the topic's cut. */
   | { readonly kind: 'forget-recovery-point'; readonly link: string; readonly topicId: TopicId }
   | { readonly kind: 'clear-incidents'; readonly link: string }

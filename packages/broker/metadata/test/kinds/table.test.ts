@@ -151,7 +151,12 @@ const pins = [
   pin(kinds.recoveryPoints, ['dr', topicId, [3]], [1040, 'dr', topicId, '3']),
   pin(kinds.recoveryPoints, ['dr', TopicId('late'), [1, 100]], [1040, 'dr', 'late', '1 100']),
   pin(kinds.recoveryPoints, ['dr', 'shared', [9000]], [1040, 'dr', 'shared', '9000']),
-  pin(kinds.sharedMinInsyncRacks, ['2'], [1040, '', 'min.insync.racks', '2'])
+  pin(kinds.sharedMinInsyncRacks, ['2'], [1040, '', 'min.insync.racks', '2']),
+  pin(
+    kinds.cuts,
+    ['dr', topicId, { atMs: 1, ends: [4, 2], isExact: false, floors: [3, 0] }],
+    [1041, 'dr', topicId, '{"atMs":1,"ends":[4,2],"isExact":false,"floors":[3,0]}']
+  )
 ]
 
 const names = Object.keys(kinds) as (keyof typeof kinds)[]

@@ -1,6 +1,6 @@
 import { asError, Offset } from '@gregor/base'
 import { partitionText } from '@gregor/client'
-import type { LinkProblem } from '@gregor/metadata'
+import { type LinkProblem, storedCutOf } from '@gregor/metadata'
 import type { AbortedStart } from '@gregor/replication'
 import { type Compaction, compactionOf } from './compaction.ts'
 import type { CopyContext } from './copy-context.ts'
@@ -92,6 +92,7 @@ export function cutDiverged(
     if (!isCurrent()) return
     await addIncident(context, mirror, diverged(mirror, { from: commonEnd, to, saved, savedIn, isCopiedAgain }))
     if (isCopiedAgain && isCurrent()) await forgetRecoveryPoint(context, mirror)
+    if (isCurrent()) await forgetCutAbove(context, mirror, commonEnd)
     if (!isCurrent()) return
     const endOffset = isCopiedAgain ? Math.min(commonEnd, log.logStartOffset) : commonEnd
     if (isCopiedAgain) mirror.copy.appliedRemedy('copy-again')
@@ -178,3 +179,9 @@ export function remedyCompaction(
 
 const forgetRecoveryPoint = ({ ports, link }: CopyContext, { topicId }: MirrorPartition): Promise<void> =>
   ports.change({ kind: 'forget-recovery-point', link: link.name, topicId })
+
+async function forgetCutAbove({ ports, link }: CopyContext, mirror: MirrorPartition, offset: number): Promise<void> {
+  const { topicId, partition } = mirror
+  const end = storedCutOf(ports.image, link.name, topicId)?.ends[partition] ?? 0
+  if (end > offset) await ports.change({ kind: 'forget-cut', link: link.name, topicId })
+}

@@ -23,6 +23,7 @@ import { copyAcls } from './copy-acls.ts'
 import { disownedAcl } from './link-rules.ts'
 import { moveMirrors, raiseEpochs } from './mirror-states.ts'
 import { addMirror, updateMirror } from './mirror-topics.ts'
+import { storeCuts, withoutCut } from './store-cuts.ts'
 
 /** A link stores only this many recent incidents. The broker logs contain all of them. */
 const INCIDENTS_MAX = 100
@@ -77,7 +78,14 @@ function decide(state: ControllerState, change: LinkChange, context: OperationCo
     case 'store-recovery-points':
       return withLink(change.link, ({ name }) => ok(recoveryPointRecords(image, name, change.points)))
     case 'forget-recovery-point':
-      return ok([kinds.recoveryPoints.record(change.link, change.topicId, undefined)])
+      return ok([
+        kinds.recoveryPoints.record(change.link, change.topicId, undefined),
+        ...withoutCut(image, change.link, change.topicId)
+      ])
+    case 'store-cuts':
+      return storeCuts(state, change)
+    case 'forget-cut':
+      return ok(withoutCut(image, change.link, change.topicId))
     case 'clear-incidents':
       return withLink(change.link, ({ name }) => ok(withoutIncidents(state, name)))
     default:
@@ -144,6 +152,7 @@ function deleteLink(state: ControllerState, name: string): Consequences {
     ...withoutIncidents(state, name),
     ...released,
     ...recoveryPointRecords(image, name, []),
+    ...image.cuts.entries(name).flatMap(([, topicId]) => withoutCut(image, name, topicId)),
     kinds.links.record(name, undefined)
   ])
 }

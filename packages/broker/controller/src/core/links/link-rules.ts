@@ -12,6 +12,7 @@ import {
 import { ErrorCode } from '@gregor/protocol'
 import { refusal, type Refusal } from '../outcome.ts'
 import type { ControllerState } from '../state.ts'
+import { withoutCut } from './store-cuts.ts'
 
 /** Returns the reason why `gregor.version` cannot be lowered below `LINK_LEVEL`, if there is one. */
 export function whatNeedsLinks({ image }: ControllerState): string | undefined {
@@ -69,13 +70,14 @@ export function beforeMirrorRemoval({ image }: ControllerState, { id, partitions
   return [
     kinds.deletedEpochs.record(id, epoch),
     kinds.recoveryPoints.record(mirror.link, id, undefined),
+    ...withoutCut(image, mirror.link, id),
     kinds.mirrors.record(id, undefined)
   ]
 }
 
 /**
- * Removes a topic's stored recovery point if a new leader was neither in sync nor eligible, because that leader may be
- * missing records that the recovery point covers.
+ * Removes a topic's stored recovery point and cut if a new leader was neither in sync nor eligible, because that leader
+ * may be missing records that they cover.
  */
 export function voidedRecoveryPoints({ image }: ControllerState, records: readonly MetadataRecord[]): MetadataRecord[] {
   if (!hasLinks(image)) return []
@@ -89,7 +91,11 @@ export function voidedRecoveryPoints({ image }: ControllerState, records: readon
   }
   return [...topicIds].flatMap((topicId) => {
     const link = image.mirrors.get(topicId)?.link
-    const isStored = link !== undefined && storedRecoveryPointOf(image, link, topicId) !== undefined
-    return isStored ? [kinds.recoveryPoints.record(link, topicId, undefined)] : []
+    if (link === undefined) return []
+    const isStored = storedRecoveryPointOf(image, link, topicId) !== undefined
+    return [
+      ...(isStored ? [kinds.recoveryPoints.record(link, topicId, undefined)] : []),
+      ...withoutCut(image, link, topicId)
+    ]
   })
 }

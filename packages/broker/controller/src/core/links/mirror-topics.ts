@@ -24,6 +24,7 @@ import type { ControllerState, OperationContext } from '../state.ts'
 import { topicRules } from '../topic-rules.ts'
 import type { Consequences } from '../tier/tier-configs.ts'
 import { checkSourceEpochs, EPOCH_HEADROOM, highestEpochOf, withEpoch } from './mirror-states.ts'
+import { withoutCut } from './store-cuts.ts'
 
 export function addMirror(
   state: ControllerState,
@@ -60,7 +61,12 @@ export function addMirror(
     const epochs = existing.partitions.map((partition) =>
       withEpoch(partition, Math.max(partition.leaderEpoch + 1, epochAheadOf(sourceEpochs, partition.partition)))
     )
-    return ok([kinds.mirrors.record(topicId, { ...copying, adoptedAtMs: context.wallMs }), ...epochs, ...configs.value])
+    return ok([
+      ...withoutCut(image, image.mirrors.get(topicId)?.link ?? link.name, topicId),
+      kinds.mirrors.record(topicId, { ...copying, adoptedAtMs: context.wallMs }),
+      ...epochs,
+      ...configs.value
+    ])
   }
   const problem = nameProblem(state, name, new Map())
   if (problem !== undefined) return err(problem)
