@@ -32,4 +32,6 @@ export interface StateCopier extends LinkPart {
    * been applied here. A promotion calls this last. Rejects with a KafkaError if anything could not be applied.
    */
   copyNow(link: string, topics: readonly string[]): Promise<void>
+  /** Brings the differences in the report up to date, as far as the source responds. */
+  refresh(link: string): Promise<void>
 }

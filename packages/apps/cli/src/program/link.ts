@@ -47,6 +47,7 @@ export function addLink(program: Command): void {
   byTopic('resume', 'continue copying').action(linkAction(async () => (await changes()).resume))
   byTopic('promote', 'make mirrors writable once the producers at the source have stopped; no records are lost')
     .option('--fence', 'before promoting, add ACLs at the source that deny writes to the topics')
+    .option('--accept <code,..|all>', 'promote despite these differences, which `link verify` lists', names)
     .option(
       '--wait <time>',
       'how long to wait for the link to catch up and for open transactions to end; default: 30s',

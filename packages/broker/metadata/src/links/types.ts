@@ -37,6 +37,10 @@ export interface Link {
   readonly copiedShareGroups?: readonly string[] | undefined
   /** The topics for which a promotion has added a `fenceAcl` at the source. The link does not copy these ACLs. */
   readonly fencedTopics?: readonly string[] | undefined
+  /** What each task that copies state found when it last reached the source. A task that never did has no entry. */
+  readonly differences?: Readonly<Record<string, readonly LinkDifference[]>> | undefined
+  /** The mirrors whose records differed from the source's when they were last verified. */
+  readonly differingRecords?: readonly (LinkDifference & { readonly topicId: TopicId })[] | undefined
 }
 
 /**
@@ -55,6 +59,11 @@ export interface LinkProblem {
   readonly code: string
   readonly message: string
   readonly nextStep: string
+}
+
+/** Something that the source has, but that this cluster lacks or has differently. */
+export interface LinkDifference extends LinkProblem {
+  readonly topic?: string | undefined
 }
 
 /** The position at which a partition stopped being a mirror. */

@@ -1,5 +1,6 @@
 import { nodeOperation } from '../node-operation.ts'
 import * as s from '../schema.ts'
+import { topicProblems } from './differences.ts'
 import {
   bootstrapField,
   changeFields,
@@ -13,12 +14,14 @@ import {
 export const promoteLink = nodeOperation({
   ...command,
   name: 'link promote',
-  summary: 'Makes mirrors writable without losing any records. Fails if the source still receives writes.',
+  summary:
+    'Makes mirrors writable without losing any records. Fails if the source still receives writes, or if anything differs.',
   route: 'POST /links/{name}/promote',
   input: s.object({
     ...changeFields,
     ...selectionFields,
     fence: s.optional(s.boolean('Deny Write on the topics at the source before promoting them.')),
+    accept: s.optional(s.array(s.name(), 'The codes of the differences that do not stop the promotion, or `all`.')),
     waitMs: s.optional(
       s.integer('How long to wait for the mirrors to catch up and for open transactions to end. Default: 30 seconds.', {
         min: 1,
@@ -26,7 +29,12 @@ export const promoteLink = nodeOperation({
       })
     )
   }),
-  result: s.object({ ...resultFields, partitions: partitionEnds, fenced: s.boolean() })
+  result: s.object({
+    ...resultFields,
+    partitions: partitionEnds,
+    fenced: s.boolean(),
+    differences: topicProblems('The differences that were accepted.')
+  })
 })
 
 export const failOverLink = nodeOperation({
@@ -38,6 +46,7 @@ export const failOverLink = nodeOperation({
   result: s.object({
     ...resultFields,
     partitions: partitionEnds,
+    differences: topicProblems('What differed when the link last reached the source.'),
     lostSeconds: s.nullable(s.number('The recovery point. Null if it is unknown.')),
     completeUntilMs: s.nullable(
       s.number('Every record that the source had replicated by this time has been copied to this cluster.')

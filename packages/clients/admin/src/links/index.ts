@@ -1,4 +1,5 @@
 export { failOverLink, promoteLink, reverseLink } from './change-sides.ts'
+export { differenceCodes } from './differences.ts'
 export { acknowledgeIncidents, createLink, deleteLink, pauseLink, resumeLink } from './manage.ts'
 export { asSentence, type Refusal, refusalError, refusalOf } from './refusal.ts'
 export { describeLinks, type LinkStatus } from './status.ts'

@@ -1,5 +1,6 @@
 import { nodeOperation } from '../node-operation.ts'
 import * as s from '../schema.ts'
+import { topicProblems } from './differences.ts'
 import { problemFields } from './fields.ts'
 
 const progressFields = {
@@ -39,7 +40,10 @@ const link = s.object({
   ),
   missingUsers: s.array(s.string(), 'Users of the source cluster that have no credentials in this cluster.'),
   mirrors: s.array(mirror),
-  problems: s.array(s.object({ ...problemFields, topics: s.array(s.string(), 'Empty for the whole link.') })),
+  problems: topicProblems(),
+  differences: topicProblems(
+    'What an application would not find here after a change of sides. For a link that has ended, what differed then.'
+  ),
   incidents: s.array(
     s.object({ ...problemFields, topic: s.string(), partition: s.nullable(s.integer()), atMs: s.number() }),
     'Events in which records were lost or removed. They are listed until they are acknowledged.'

@@ -25,6 +25,7 @@ const healthy: LinkStatus = {
   missingUsers: [],
   mirrors: [],
   problems: [],
+  differences: [],
   incidents: []
 }
 

@@ -2,7 +2,8 @@ import { partitionText, unlessFailed } from '@gregor/client'
 import { isReadOnly, type Link, type LinkProblem } from '@gregor/metadata'
 import type { PartitionReport } from '../reports.ts'
 import { type CommandContext, problemOf, refuseIfAny, requireLink } from './context.ts'
-import { changeResult, missingUsers } from './manage.ts'
+import { differencesOf } from './differences.ts'
+import { changeResult } from './manage.ts'
 import {
   awaitReports,
   endsOf,
@@ -33,6 +34,7 @@ export async function failover(
   const link = requireLink(context, command.name)
   const { name } = link
   const mirrors = selectReadOnly(context, name, command)
+  const differences = differencesOf(context, command)
   const askedMs = context.clock.wallMs()
   let reports = await awaitReports(context, { link: name, mirrors, timeoutMs: LEADERS_TIMEOUT_MS }, () => true)
   // If a leader is too old to report, this fails with that reason.
@@ -65,7 +67,8 @@ export async function failover(
     producers
   })
   return {
-    ...changeResult(command, namesOf(mirrors), [...warnings, ...problems, ...missingUsers(context, name)]),
+    ...changeResult(command, namesOf(mirrors), [...warnings, ...problems]),
+    differences,
     partitions: endsOf(context, mirrors, reports),
     lostSeconds: seconds(worstMs),
     completeUntilMs: worstMs === undefined ? null : Math.floor(askedMs - worstMs),

@@ -21,14 +21,6 @@ export const changeResult = (
   warnings: ChangeResult['warnings'] = []
 ): ChangeResult => ({ link: name, dryRun, topics, warnings })
 
-export const missingUsers = ({ state }: CommandContext, link: string): ChangeResult['warnings'] =>
-  problemOf(
-    state.report(link).missingUsers,
-    'missing-users',
-    'these users of the source have no password in this cluster',
-    'If they log in with SCRAM, add them with `gregor users add` before their clients move.'
-  )
-
 function requireActive(context: CommandContext, name: string) {
   const link = requireLink(context, name)
   if (link.state !== 'ended') return link

@@ -1,7 +1,9 @@
 import { listText } from '@gregor/base/format'
 import { KafkaError, partitionText, unlessFailed } from '@gregor/client'
 import type { Link, LinkProblem } from '@gregor/metadata'
+import { NOT_COMPARED } from '../state/known-differences.ts'
 import { topicMatcher } from '../state/select-topics.ts'
+import type { Problem } from '../state/task.ts'
 import type { PartitionReport } from '../reports.ts'
 import type { Source } from '../source.ts'
 import {
@@ -15,6 +17,7 @@ import {
   wait,
   withSource
 } from './context.ts'
+import { concerning, knownDifferences, refuseUnaccepted, requireKnownCodes, unaccepted } from './differences.ts'
 import {
   catchUp,
   drain,
@@ -29,7 +32,8 @@ import {
   WritersError
 } from './drain.ts'
 import { addFence, checkFence, fenceRemains, removeFence } from './fence.ts'
-import { changeResult, missingUsers } from './manage.ts'
+import { changeResult } from './manage.ts'
+import { mergeProblems } from './merge-problems.ts'
 import {
   awaitReports,
   endsOf,
@@ -46,11 +50,13 @@ import {
   selectReadOnly
 } from './mirrors.ts'
 import { listSourceTopics } from './source-topics.ts'
-import type { LinkCommand, LinkResults } from './types.ts'
+import type { LinkCommand, LinkResults, StatusProblem } from './types.ts'
 import { nameWriters } from './writers.ts'
 
 type Command = LinkCommand<'promote'>
 type Result = LinkResults['promote']
+/** `requireAccepted` is called after the final round, and refuses if something differs that was not accepted. */
+type Checked = Promotion & { readonly requireAccepted: () => void }
 
 const DEFAULT_WAIT_MS = 30_000
 /** How long a step may take while forwarded writes are held. Producers time out after 30 seconds by default. */
@@ -61,14 +67,19 @@ const SLOW_CODES = new Set(['not-caught-up', 'no-leader'])
 
 export async function promote(context: CommandContext, command: Command): Promise<Result> {
   const link = requireLink(context, command.name)
+  requireKnownCodes(context, command)
   const deadlineMs = context.clock.monotonicMs() + (command.waitMs ?? DEFAULT_WAIT_MS)
   const selected = selectReadOnly(context, link.name, command)
   if (selected.length === 0 && (link.state === 'ended' || !isWholeLink(command)))
-    return { ...changeResult(command, []), partitions: [], fenced: false }
+    return { ...changeResult(command, []), partitions: [], fenced: false, differences: [] }
   refuseIdle(link, selected)
   return withSource(context, link, async (source) => {
-    const warnings = isWholeLink(command) ? await awaitNewTopics(context, source, link, deadlineMs) : []
-    const promotion = { context, source, link, mirrors: selectReadOnly(context, link.name, command) }
+    const warnings: LinkProblem[] = []
+    const clashes = isWholeLink(command) ? await awaitNewTopics(context, source, link, deadlineMs) : []
+    await refuseEarly(context, command, clashes)
+    let differences: StatusProblem[] = []
+    const requireAccepted = (): void => refuseUnaccepted(command, (differences = differing(context, command, clashes)))
+    const promotion = { context, source, link, mirrors: selectReadOnly(context, link.name, command), requireAccepted }
     const startedMs = context.clock.wallMs()
     const topics = namesOf(promotion.mirrors)
     const toFence = command.fence === true ? await atSource(link, checkFence(source, topics)) : []
@@ -84,9 +95,8 @@ export async function promote(context: CommandContext, command: Command): Promis
           ? rehearse(promotion, command, deadlineMs, warnings)
           : cutOver(promotion, command, deadlineMs, toFence)
       })
-      warnings.push(...missingUsers(context, link.name))
       const partitions = endsOf(context, promotion.mirrors, reports)
-      return { ...changeResult(command, topics, warnings), partitions, fenced: command.fence === true }
+      return { ...changeResult(command, topics, warnings), partitions, fenced: command.fence === true, differences }
     } catch (error) {
       const cause = error instanceof WritersError ? await explain(promotion, command, error, startedMs) : error
       if (!(cause instanceof RefusedError)) throw cause
@@ -111,6 +121,21 @@ async function repeatWhileSlow({ context, link }: Promotion, deadlineMs: number,
       if (!(link.forwardsWrites && isSlow && isRolledBack && hasTime)) throw error
     }
   }
+}
+
+function differing(context: CommandContext, command: Command, clashes: readonly Problem[]): StatusProblem[] {
+  const known = concerning(context, command, knownDifferences(context, command.name))
+  const named = new Set(known.map(({ code, topic }) => `${code} ${topic}`))
+  return mergeProblems([...known, ...clashes.filter(({ code, topic }) => !named.has(`${code} ${topic}`))])
+}
+
+/** Refuses before a fence or a hold disturbs the producers. What has not been compared is left to the final round. */
+async function refuseEarly(context: CommandContext, command: Command, clashes: readonly Problem[]): Promise<void> {
+  if (unaccepted(differing(context, command, clashes), command.accept).length === 0) return
+  // The operator may have resolved a difference just now.
+  await context.state.refresh(command.name)
+  const found = differing(context, command, clashes).filter(({ code }) => code !== NOT_COMPARED)
+  refuseUnaccepted(command, found)
 }
 
 function refuseIdle({ name, state }: Link, mirrors: Promotion['mirrors']): void {
@@ -141,8 +166,10 @@ async function awaitNewTopics(context: CommandContext, source: Source, link: Lin
         // The source may have re-created a topic whose mirror was failed over.
         return mirror === undefined || (mirror.hasSourceId && mirror.topicId !== topicId)
       })
-      const message = 'these topics were never copied, because this cluster has its own topics with the same names'
-      return problemOf(namesOf(clashes), 'topic-exists', message, 'If you need their records, keep the source.')
+      return clashes.map(({ topic }): Problem => {
+        const message = `topic ${topic} was never copied, because this cluster has its own topic with that name`
+        return { ...problem('topic-exists', message, 'If you need its records, keep the source.'), topic }
+      })
     }
     if (clock.monotonicMs() >= deadlineMs)
       refuseIfAny(
@@ -178,7 +205,7 @@ function limitsOf({ context, link }: Promotion, { fence: isFenced = false }: Com
 }
 
 /** A dry run neither holds writes nor adds a fence, so it cannot tell whether those measures would stop the writers. */
-async function rehearse(promotion: Promotion, command: Command, deadlineMs: number, warnings: LinkProblem[]) {
+async function rehearse(promotion: Checked, command: Command, deadlineMs: number, warnings: LinkProblem[]) {
   const { context, link } = promotion
   const startedMs = context.clock.wallMs()
   try {
@@ -193,12 +220,13 @@ async function rehearse(promotion: Promotion, command: Command, deadlineMs: numb
     const { problems } = await explain(promotion, { ...command, fence: false }, error, startedMs)
     warnings.push(...problems.map((found) => ({ ...found, nextStep })))
   }
+  promotion.requireAccepted()
   const reports = await readReports(context, link.name)
   refuseIfAny(lagProblems(promotion, failing(partitionsOf(context, promotion.mirrors), reports), reports))
   return reports
 }
 
-async function cutOver(promotion: Promotion, command: Command, deadlineMs: number, toFence: readonly string[]) {
+async function cutOver(promotion: Checked, command: Command, deadlineMs: number, toFence: readonly string[]) {
   const { context, source, link, mirrors } = promotion
   const unfence = () => unlessFailed(removeFence(context, source, link.name, toFence))
   let reports: Reports
@@ -232,7 +260,7 @@ async function cutOver(promotion: Promotion, command: Command, deadlineMs: numbe
  * Moves the mirrors to the `closing` state once they have exactly the same records as the source. Returns the leaders'
  * final reports.
  */
-async function close(promotion: Promotion, command: Command, deadlineMs: number, toFence: readonly string[]) {
+async function close(promotion: Checked, command: Command, deadlineMs: number, toFence: readonly string[]) {
   const { context, source, link, mirrors } = promotion
   await move(context, link.name, mirrors, () => ({ from: ['copying'], state: 'promoting' }))
   if (link.forwardsWrites)
@@ -244,6 +272,7 @@ async function close(promotion: Promotion, command: Command, deadlineMs: number,
   const limits = limitsOf(promotion, command, deadlineMs)
   const ends = await drain(promotion, limits)
   await copyState(promotion, limits.deadlineMs)
+  promotion.requireAccepted()
   await move(context, link.name, mirrors, () => ({ from: ['promoting'], state: 'closing' }))
   const reports = await requireReports(promotion, ({ state }) => state === 'closing')
   await requireUnmoved(promotion, ends)

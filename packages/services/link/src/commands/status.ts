@@ -6,6 +6,7 @@ import { lagOf } from '../records/core/lag.ts'
 import { isBottleneck } from '../records/problems.ts'
 import type { PartitionReport, SyncReport } from '../reports.ts'
 import { type CommandContext, problem, problemOf, requireLink } from './context.ts'
+import { knownDifferences } from './differences.ts'
 import { fencedInVain, fenceRemains } from './fence.ts'
 import { mergeProblems } from './merge-problems.ts'
 import {
@@ -65,6 +66,7 @@ async function statusOf(context: CommandContext, link: Link): Promise<LinkStatus
       lostSeconds: mirror.state === 'failed-over' ? seconds(mirror.lostMs) : null
     })),
     problems,
+    differences: mergeProblems(knownDifferences(context, name)),
     incidents
   }
 }

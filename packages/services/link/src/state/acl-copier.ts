@@ -33,6 +33,7 @@ const notEnforced: Problem = {
 export class AclCopier implements Task {
   readonly intervalMs = 2000
   readonly #ports: LinkPorts
+  #differences: readonly Problem[] = []
   #sourceUsers: readonly string[] = []
 
   constructor(ports: LinkPorts) {
@@ -40,6 +41,8 @@ export class AclCopier implements Task {
   }
 
   isNeeded = (link: Link): boolean => link.state === 'running' && link.copiesAcls
+
+  differences = (): readonly Problem[] => this.#differences
 
   missingUsers(): string[] {
     return this.#sourceUsers.filter((user) => scramMechanismsOf(this.#ports.image, user).length === 0)
@@ -59,9 +62,11 @@ export class AclCopier implements Task {
       .map(({ principal }) => principalParts(principal).name)
     const users = new Set([...named, ...(await scramUsersAt(source.cluster))])
     this.#sourceUsers = [...users].filter((user) => user !== wildcard).sort()
-    if (acls.length === 0) return problems
-    const isEnforced = (await locally('read its ACLs', describeAcls(local.cluster, anonymousPrincipal))) !== undefined
-    return isEnforced ? problems : [...problems, notEnforced]
+    const isEnforced =
+      acls.length === 0 ||
+      (await locally('read its ACLs', describeAcls(local.cluster, anonymousPrincipal))) !== undefined
+    this.#differences = isEnforced ? problems : [...problems, notEnforced]
+    return []
   }
 
   async #store(link: Link, acls: readonly Acl[]): Promise<void> {

@@ -4,6 +4,7 @@ import type { LinkContext } from '../parts.ts'
 import type { SyncReport } from '../reports.ts'
 import { AclCopier } from './acl-copier.ts'
 import { FailoverWatch } from './failover-watch.ts'
+import { KnownDifferences } from './known-differences.ts'
 import { OffsetCopier } from './offsets/offset-copier.ts'
 import { SchemaCopier } from './schema-copier.ts'
 import { TaskRunner } from './task-runner.ts'
@@ -17,6 +18,7 @@ export class LinkSync {
   readonly #acls: AclCopier
   readonly #offsets: OffsetCopier
   readonly #watch: FailoverWatch
+  readonly #differences: KnownDifferences
   readonly #runners: Readonly<Record<'topics' | 'offsets', TaskRunner> & Record<string, TaskRunner>>
 
   constructor(context: LinkContext, link: string) {
@@ -34,6 +36,7 @@ export class LinkSync {
       offsets: new TaskRunner(context, link, this.#offsets),
       watch: new TaskRunner(context, link, this.#watch)
     }
+    this.#differences = new KnownDifferences(context, link, this.#runners)
   }
 
   report(): SyncReport {
@@ -54,7 +57,7 @@ export class LinkSync {
       ...this.#offsets.report(),
       missingUsers: this.#acls.missingUsers(),
       problems: [...new Map(problems).values()],
-      differences: runners.flatMap((runner) => runner.differences)
+      differences: this.#differences.list()
     }
   }
 
@@ -65,6 +68,11 @@ export class LinkSync {
       first.runFinal(link, topics).then(() => offsets.runFinal(link, topics)),
       ...Object.values(others).map((runner) => runner.runFinal(link, topics))
     ])
+  }
+
+  async refresh(link: Link): Promise<void> {
+    const runners = Object.values(this.#runners).filter((runner) => runner.findsDifferences(link))
+    await Promise.all(runners.map((runner) => runner.runNow()))
   }
 
   onTopicsRemoved = (topics: ReadonlySet<string>): void => this.#offsets.forget(topics)
@@ -84,6 +92,7 @@ export class LinkSync {
   }
 
   stop(): void {
+    this.#differences.stop()
     for (const runner of Object.values(this.#runners)) runner.stop()
     for (const metric of [linkMetrics.problems, linkMetrics.offsetsAge, linkMetrics.sourceWrites])
       this.#context.metrics.remove(metric, { link: this.#link })

@@ -1,7 +1,7 @@
 import type { Link } from '@gregor/metadata'
 import type { LinkPorts, RegistryItem } from '../ports.ts'
 import { REGISTRY_REQUESTS_MAX, SourceRegistry, versionKey } from './source-registry.ts'
-import { forEachConcurrently, locally, type Problem, ProblemError, type Round, someOf, type Task } from './task.ts'
+import { forEachConcurrently, locally, type Problem, type Round, someOf, type Task } from './task.ts'
 
 /** The maximum number of known configs to re-read per round, because each config requires a separate request. */
 const CONFIGS_PER_ROUND = 50
@@ -22,6 +22,7 @@ export class SchemaCopier implements Task {
   /** The subjects whose configs have been read, least recently read first. */
   readonly #configs = new Map<string, RegistryItem>()
   #versions = new Map<string, RegistryItem['fields']>()
+  #conflicts: readonly string[] = []
   #rounds = 0
 
   constructor(ports: LinkPorts) {
@@ -29,6 +30,8 @@ export class SchemaCopier implements Task {
   }
 
   isNeeded = (link: Link): boolean => link.state === 'running' && typeof link.schemas === 'object'
+
+  differences = (): Problem[] => notCopied(this.#conflicts)
 
   async run({ link, finalTopics }: Round): Promise<Problem[]> {
     const { registries } = this.#ports
@@ -49,14 +52,8 @@ export class SchemaCopier implements Task {
     this.#versions = versions
     await this.#readConfigs(source, new Set(['', ...items.map(({ subject }) => subject)]), finalTopics === undefined)
     conflicts.push(...(await this.#import([...this.#configs.values()])))
-    if (conflicts.length === 0) return []
-    const problem = {
-      code: 'schema-not-copied',
-      message: `Some schemas are not copied: ${someOf(conflicts)}.`,
-      nextStep: 'Delete the conflicting versions permanently in the registry of this cluster.'
-    }
-    if (finalTopics !== undefined) throw new ProblemError(problem)
-    return [problem]
+    this.#conflicts = conflicts
+    return []
   }
 
   async #readConfigs(source: SourceRegistry, subjects: ReadonlySet<string>, rotates: boolean): Promise<void> {
@@ -98,6 +95,12 @@ export class SchemaCopier implements Task {
     }
     return conflicts
   }
+}
+
+function notCopied(conflicts: readonly string[]): Problem[] {
+  if (conflicts.length === 0) return []
+  const nextStep = 'Delete the conflicting versions permanently in the registry of this cluster.'
+  return [{ code: 'schema-not-copied', message: `Some schemas are not copied: ${someOf(conflicts)}.`, nextStep }]
 }
 
 const keyOf = ({ kind, subject, fields }: RegistryItem): string =>

@@ -32,11 +32,21 @@ export class LinkStateCopier implements StateCopier {
   }
 
   async copyNow(name: string, topics: readonly string[]): Promise<void> {
+    const { link, sync } = this.#managed(name)
+    await sync.copyNow(link, new Set(topics))
+  }
+
+  async refresh(name: string): Promise<void> {
+    const { link, sync } = this.#managed(name)
+    await sync.refresh(link)
+  }
+
+  #managed(name: string) {
     const { image, nodeId } = this.#context
     const link = image.links.get(name)
     const sync = this.#links.get(name)
     if (link === undefined || sync === undefined) throw new KafkaError(`broker ${nodeId} does not manage link ${name}`)
-    await sync.copyNow(link, new Set(topics))
+    return { link, sync }
   }
 
   stop(): Promise<void> {

@@ -44,9 +44,19 @@ export class TaskRunner {
     return [this.#failure.problem, ...this.#found]
   }
 
-  get differences(): readonly Problem[] {
+  /** Undefined until a round has succeeded. */
+  get differences(): readonly Problem[] | undefined {
     const link = this.#ports.image.links.get(this.#link)
-    return (link && this.#task.differences?.(link)) ?? []
+    return link === undefined || this.contactMs === undefined ? undefined : this.#task.differences?.(link)
+  }
+
+  findsDifferences(link: Link): boolean {
+    return this.#task.differences !== undefined && this.#task.isNeeded({ ...link, state: 'running' })
+  }
+
+  /** Runs an ordinary round ahead of its time. A failure becomes one of the `problems`. */
+  runNow(): Promise<void> {
+    return this.#oneAtATime.run(() => this.#round())
   }
 
   /** Runs a final round, which must apply all pending changes for the given topics. */
@@ -68,7 +78,7 @@ export class TaskRunner {
     while (!signal.aborted) {
       const startMs = clock.monotonicMs()
       const before = this.problems
-      await this.#oneAtATime.run(() => this.#round())
+      await this.runNow()
       this.#logNew(before)
       const tookMs = clock.monotonicMs() - startMs
       const { intervalMs } = this.#task

@@ -12,13 +12,15 @@ test('promotes the selected topics, and keeps the link running', async () => {
   expect(await world.run({ kind: 'promote', topics: ['ordres'] })).toMatchObject(refusedWith('no-such-mirror'))
 })
 
-test('warns that a topic which the source has re-created was never copied', async () => {
+test('refuses because a topic which the source has re-created was never copied', async () => {
   const world = new CommandWorld()
   world.recreatedTopic = 'orders'
   expect(await world.run({ kind: 'promote' })).toMatchObject(refusedWith('source-topic-recreated'))
   await world.run({ kind: 'failover', topics: ['orders'] })
-  const warnings = [{ code: 'topic-exists', message: expect.stringMatching(/never copied.*: orders$/) }]
-  expect(await world.run({ kind: 'promote' })).toMatchObject({ topics: ['payments'], warnings })
+  expect(await world.run({ kind: 'promote' })).toMatchObject(refusedWith('topic-exists', 'differences'))
+  const differences = [{ code: 'topic-exists', topics: ['orders'] }]
+  const result = await world.run({ kind: 'promote', accept: ['topic-exists'] })
+  expect(result).toMatchObject({ topics: ['payments'], differences })
 })
 
 test.each([10, 700, 1900])(

@@ -26,6 +26,9 @@ export class CommandWorld {
   /** The topics on which the source denies Write. */
   readonly fences = new Set<string>()
   syncProblems: SyncReport['problems'] = []
+  differences: SyncReport['differences'] = []
+  /** Called for each extra round of the link's tasks. */
+  onRound: (kind: 'final' | 'ordinary') => void = () => {}
   sourceTopics = topics
   sourceEnd: (topic: string) => number = () => 5
   /** The topic that has a new id at the source. */
@@ -99,10 +102,11 @@ export class CommandWorld {
           copiedGroups: 0,
           localGroups: [],
           missingUsers: [],
-          differences: [],
+          differences: this.differences,
           problems: this.syncProblems
         }),
-        copyNow: () => Promise.resolve()
+        copyNow: async () => this.onRound('final'),
+        refresh: async () => this.onRound('ordinary')
       },
       change: async (change: LinkChange) => {
         this.#apply(change)

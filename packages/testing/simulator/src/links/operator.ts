@@ -96,7 +96,9 @@ export class Operator {
       if (ledger.term === term) this.#quietSinceMs = world.nowMs
     })()
     await Promise.race([stopping, world.sleep(world.random.pick([0, 5_000, 5_000])!)])
-    await this.#insist(standby, { kind: 'promote', name, waitMs: 6_000 }, async ({ problems }) => {
+    // The source's new topic `recreated` is left behind on purpose. Any other difference stalls the run.
+    const accept = ['topic-exists']
+    await this.#insist(standby, { kind: 'promote', name, waitMs: 6_000, accept }, async ({ problems }) => {
       const isRecreated = problems.some(({ message }) => message.includes('recreated'))
       if (isRecreated) await this.#run(standby, { kind: 'failover', name, topics: ['recreated'] })
       return false

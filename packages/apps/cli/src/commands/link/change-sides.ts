@@ -18,9 +18,14 @@ export async function promote(
   session: Session,
   name: string,
   topics: string[],
-  options: ChangeOptions & { readonly fence?: boolean; readonly wait?: number }
+  options: ChangeOptions & { readonly fence?: boolean; readonly wait?: number; readonly accept?: string[] }
 ): Promise<Report> {
-  const input = { ...selection(name, topics, options), fence: options.fence, waitMs: options.wait }
+  const input = {
+    ...selection(name, topics, options),
+    fence: options.fence,
+    waitMs: options.wait,
+    accept: options.accept
+  }
   const json = await promoteLink.run(session, input)
   if (json.topics.length === 0) return changeReport(json, nothingToDo(name))
   if (json.dryRun)

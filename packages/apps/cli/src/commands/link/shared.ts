@@ -1,4 +1,4 @@
-import { asSentence } from '@gregor/admin/links'
+import { asSentence, type LinkStatus } from '@gregor/admin/links'
 import { count, listText, printable } from '@gregor/base/format'
 import type { Report } from '../../report.ts'
 
@@ -18,10 +18,13 @@ interface Problem {
   readonly nextStep: string
 }
 
+type TopicProblem = LinkStatus['problems'][number]
+
 interface Result {
   readonly dryRun: boolean
   readonly topics: readonly string[]
   readonly warnings: readonly Problem[]
+  readonly differences?: readonly TopicProblem[]
 }
 
 /** Topics may be separated by spaces or by commas. */
@@ -41,9 +44,23 @@ export const topicsText = ({ topics }: Pick<Result, 'topics'>): string =>
 export const problemText = ({ message, nextStep }: Problem): string =>
   `${printable(asSentence(message))}\n  ${printable(nextStep)}`
 
-/** Appends the warnings and, for a dry run, a note that nothing was changed. Empty lines are omitted. */
+/** Names the topics, unless the message does. */
+export function labeledText(label: string, problem: TopicProblem): string {
+  const unnamed = problem.topics.some((topic) => problem.message.includes(topic)) ? [] : problem.topics
+  return `${label}${unnamed.length === 0 ? '' : ` in ${namesText(unnamed)}`}: ${problemText(problem)}`
+}
+
+export const differenceText = (difference: TopicProblem): string =>
+  labeledText(`difference (${printable(difference.code)})`, difference)
+
+/** Appends the differences, the warnings and, for a dry run, a note that nothing was changed. Empty lines are omitted. */
 export function changeReport(json: Result, ...lines: readonly string[]): Report {
   const warnings = json.warnings.map((warning) => `warning: ${problemText(warning)}`)
-  const all = [...lines, ...warnings, json.dryRun ? 'This was a dry run. Nothing was changed.' : '']
+  const all = [
+    ...lines,
+    ...(json.differences ?? []).map(differenceText),
+    ...warnings,
+    json.dryRun ? 'This was a dry run. Nothing was changed.' : ''
+  ]
   return { json, text: all.filter((line) => line !== '').join('\n') }
 }

@@ -4,7 +4,7 @@ import { groupBy } from '@gregor/base'
 import { count, duration, time } from '@gregor/base/format'
 import { table } from '../../format/table.ts'
 import type { Report } from '../../report.ts'
-import { namesText, problemText } from './shared.ts'
+import { differenceText, labeledText, namesText, problemText } from './shared.ts'
 
 type Mirror = LinkStatus['mirrors'][number]
 
@@ -25,7 +25,7 @@ const isReadOnly = ({ state }: Mirror): boolean => state !== 'promoted' && state
 const secondsText = (seconds: number | null): string => (seconds === null ? 'unknown' : duration(seconds * 1000))
 
 export function linkText(link: LinkStatus, listsTopics: boolean): string {
-  const { name, mirrors, localGroups, missingUsers, incidents } = link
+  const { name, mirrors, localGroups, incidents } = link
   const states = Array.from(
     groupBy(mirrors, ({ state }) => state),
     ([state, same]) => `${same.length} ${state}`
@@ -40,14 +40,11 @@ export function linkText(link: LinkStatus, listsTopics: boolean): string {
     isCopying && `lag: ${link.lag === null ? 'unknown' : count(link.lag, 'record')}`,
     isCopying && link.copiedGroups > 0 && `group offsets: ${count(link.copiedGroups, 'group')}, ${age}`,
     localGroups.length > 0 &&
-      `groups that are not copied, because they have had members in this cluster: ${namesText(localGroups)}`,
-    missingUsers.length > 0 &&
-      `users that have no password in this cluster: ${namesText(missingUsers)} (see \`gregor users add\`)`
+      `groups that are not copied, because they have had members in this cluster: ${namesText(localGroups)}`
   ]
-  const problems = link.problems.map((problem) => {
-    const unnamed = problem.topics.some((topic) => problem.message.includes(topic)) ? [] : problem.topics
-    return `problem${unnamed.length === 0 ? '' : ` in ${namesText(unnamed)}`}: ${problemText(problem)}`
-  })
+  const problems = link.problems.map((problem) => labeledText('problem', problem))
+  const differences = shortened(link.differences.map(differenceText))
+  const heading = link.state === 'ended' && differences.length > 0 ? ['When the link ended, this differed:'] : []
   const events = incidents.toReversed().map((incident) => {
     const place = incident.partition === null ? incident.topic : `${incident.topic}-${incident.partition}`
     return `incident in ${place} at ${time(incident.atMs)}: ${problemText(incident)}`
@@ -56,6 +53,7 @@ export function linkText(link: LinkStatus, listsTopics: boolean): string {
     lines.filter((line) => line !== false).join('\n'),
     listsTopics && mirrors.length > 0 ? mirrorsTable(mirrors) : '',
     shortened(problems).join('\n'),
+    [...heading, ...differences].join('\n'),
     events.length > 0
       ? [...shortened(events), `\`gregor link acknowledge ${name}\` clears the incidents.`].join('\n')
       : ''

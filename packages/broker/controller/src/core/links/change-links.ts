@@ -96,7 +96,7 @@ function decide(state: ControllerState, change: LinkChange, context: OperationCo
 function createLink(state: ControllerState, link: Link, context: OperationContext): Consequences {
   const existing = state.image.links.get(link.name)
   if (existing !== undefined) {
-    const isRetry = JSON.stringify(existing) === JSON.stringify(link)
+    const isRetry = JSON.stringify({ ...existing, differences: undefined }) === JSON.stringify(link)
     return isRetry ? ok([]) : reject(ErrorCode.DUPLICATE_RESOURCE, `Link ${link.name} already exists`)
   }
   const raised = raiseFeature(state, gregorVersion, LINK_LEVEL)

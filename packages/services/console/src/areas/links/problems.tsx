@@ -9,11 +9,15 @@ type Problem = LinkRow['problems'][number] & { readonly atMs?: number; readonly 
  */
 const SHOWN_MAX = 5
 
-export function Problems({ link: { problems, incidents, missingUsers, localGroups } }: { readonly link: LinkRow }) {
+export function Problems({ link: { problems, incidents, differences, localGroups } }: { readonly link: LinkRow }) {
   const all: readonly Problem[] = [
     // Problems of the whole link come first.
     ...problems.toSorted((a, b) => Math.sign(a.topics.length) - Math.sign(b.topics.length)),
-    ...incidents.toReversed().map((incident) => ({ ...incident, topics: [incident.topic] }))
+    ...incidents.toReversed().map((incident) => ({ ...incident, topics: [incident.topic] })),
+    ...differences.map((one) => ({
+      ...one,
+      nextStep: `${one.nextStep} To promote anyway, add \`--accept ${one.code}\`.`
+    }))
   ]
   const rows = all.map((problem, index) => ({ index, content: <Description {...problem} /> }))
   return (
@@ -21,22 +25,18 @@ export function Problems({ link: { problems, incidents, missingUsers, localGroup
       {rows.length > SHOWN_MAX ? (
         <Table
           label="Problems"
-          columns={[{ title: 'Problems and incidents', kind: 'wide', cell: ({ content }) => content }]}
+          columns={[{ title: 'Problems, incidents and differences', kind: 'wide', cell: ({ content }) => content }]}
           rows={rows}
           rowKey={({ index }) => index}
           pageSize={SHOWN_MAX}
         />
       ) : (
         rows.map(({ index, content }) => (
-          <Callout key={index} tone="warn">
+          <Callout key={index} tone={index < all.length - differences.length ? 'warn' : 'info'}>
             {content}
           </Callout>
         ))
       )}
-      <Names
-        names={missingUsers}
-        text="These users from the source cluster have no password in this cluster. Create them with `gregor users add` before clients move"
-      />
       <Names
         names={localGroups}
         text="The offsets of these groups are not copied, because they have had members here"

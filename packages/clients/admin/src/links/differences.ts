@@ -1,0 +1,18 @@
+import * as s from '../schema.ts'
+import { problemFields } from './fields.ts'
+
+/** The codes that a promotion can be told to accept. Add the code of each new difference here. */
+export const differenceCodes: readonly string[] = [
+  'acl-not-copied',
+  'acls-differ',
+  'acls-not-enforced',
+  'config-not-copied',
+  'missing-users',
+  'not-compared',
+  'records-differ',
+  'schema-not-copied',
+  'topic-exists'
+]
+
+export const topicProblems = (description?: string) =>
+  s.array(s.object({ ...problemFields, topics: s.array(s.string(), 'Empty for the whole link.') }), description)
