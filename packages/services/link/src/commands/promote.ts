@@ -161,8 +161,10 @@ async function awaitNewTopics(context: CommandContext, source: Source, link: Lin
     const missing = namesOf(wanted).filter((name) => image.topicByName(name) === undefined)
     const status = `\`gregor link status ${link.name}\` shows why.`
     if (missing.length === 0) {
+      const copied = new Set(namesOf(selectReadOnly(context, link.name, {})))
       const clashes = wanted.filter(({ topic, topicId }) => {
         const mirror = image.mirrors.get(image.topicByName(topic)!.id)
+        if (copied.has(topic)) return false
         // The source may have re-created a topic whose mirror was failed over.
         return mirror === undefined || (mirror.hasSourceId && mirror.topicId !== topicId)
       })
