@@ -184,7 +184,11 @@ test('a failover reports lost records and a partially copied transaction, and re
     )
   )
 
-  const { stdout } = await gregor(east, 'link failover dr')
+  expect(await gregor(east, 'link failover dr')).toMatchObject({
+    code: 1,
+    stderr: expect.stringMatching(/source still answers.*gregor link promote dr.*--yes/s)
+  })
+  const { stdout } = await gregor(east, 'link failover dr --yes')
   expect(stdout).toMatch(/Recovery point: [\d.]+ m?s\. /)
   expect(stdout).toMatch(/aborted in orders-0, but COMMITTED in payments-0/)
   await write(east, 'orders', 'd')

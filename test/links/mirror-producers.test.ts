@@ -44,7 +44,7 @@ test('a failover aborts a copied transaction, and keeps the records of a local p
     })
     expect((await callOperation(west, 'transactions list')).json).toMatchObject({ transactions: [] })
 
-    expect((await callOperation(west, 'link failover', { name: 'dr' })).status).toBe(200)
+    expect((await callOperation(west, 'link failover', { name: 'dr', confirmed: true })).status).toBe(200)
     expect(await local.send(record('orders'))).toMatchObject([{ baseOffset: '3' }])
     // kafkajs asks for the last stable offset.
     expect(await withAdmin(kafkaClient(west.bootstrap), (admin) => admin.fetchTopicOffsets('orders'))).toMatchObject([

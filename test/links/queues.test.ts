@@ -55,7 +55,7 @@ test('after a link is reversed, no share group skips the messages that replace t
   ])
   expect(before).toEqual(groups.map(() => ['a', 'b', 'lost-1', 'lost-2']))
 
-  await gregor(west, 'link failover dr')
+  await gregor(west, 'link failover dr --yes')
   await gregor(west, 'queue send jobs c d')
   await gregor(east, `link reverse dr --source ${west.bootstrap}`)
   await gregor(east, 'link promote dr')

@@ -207,7 +207,7 @@ test("applies offsets only after another topic's open transaction has ended, and
 
 test('reports writes to the old source after a failover, until that cluster becomes a mirror', async () => {
   await a.joinAndLeave('g2')
-  await b.link('/dr/failover')
+  await b.link('/dr/failover', { confirmed: true })
   expect(await b.register('t', 'long')).toMatchObject({ id: 2 })
   expect(await a.register('diverged', 'string')).toMatchObject({ id: 2 })
   await a.produce('in', 2)

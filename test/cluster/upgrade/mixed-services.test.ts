@@ -61,7 +61,8 @@ mixing(
       await cluster.start(id)
       await cluster.ready(120_000)
     }
-    const failOver = (via: number) => http(`${urlOf(cluster, via)}/admin/v1/links/dr/failover`, { json: {} })
+    const failOver = (via: number) =>
+      http(`${urlOf(cluster, via)}/admin/v1/links/dr/failover`, { json: { confirmed: true } })
 
     await untilComplete()
     // Broker 1 manages the link, first on the old release and then on the new one.

@@ -54,10 +54,14 @@ export function addLink(program: Command): void {
       timeSpan({ maxMs: 480_000 })
     )
     .action(linkAction(async () => (await sides()).promote))
-  byTopic(
-    'failover',
-    'make mirrors writable when the source is unavailable; records that were not yet copied are lost'
-  ).action(linkAction(async () => (await sides()).failover))
+  byTopic('failover', 'make mirrors writable when the source is unavailable; records that were not yet copied are lost')
+    .option('--yes', 'do not ask, even if the source still answers')
+    .action(
+      linkAction(async () => {
+        const [{ failover }, { confirm }] = await Promise.all([sides(), import('../io/confirm.ts')])
+        return failover.bind(undefined, confirm)
+      })
+    )
   withSource(
     byTopic('reverse', 'make the old source a mirror of the cluster that took over; run it against the old source'),
     false

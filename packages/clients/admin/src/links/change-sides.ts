@@ -42,7 +42,11 @@ export const failOverLink = nodeOperation({
   name: 'link failover',
   summary: 'Makes mirrors writable without waiting for the source. Records that were not copied are lost.',
   route: 'POST /links/{name}/failover',
-  input: s.object({ ...changeFields, ...selectionFields }),
+  input: s.object({
+    ...changeFields,
+    ...selectionFields,
+    confirmed: s.optional(s.boolean('Fail over even if the source still answers.'))
+  }),
   result: s.object({
     ...resultFields,
     partitions: partitionEnds,

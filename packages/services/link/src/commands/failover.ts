@@ -24,6 +24,7 @@ import {
   withoutLeader,
   worst
 } from './mirrors.ts'
+import { sourceAnswers } from './probe-source.ts'
 import { openTransactions, transactionalProducers } from './torn-transactions.ts'
 import type { LinkCommand, LinkResults } from './types.ts'
 
@@ -35,6 +36,8 @@ export async function failover(
   const { name } = link
   const mirrors = selectReadOnly(context, name, command)
   const differences = differencesOf(context, command)
+  const promotable = command.confirmed === true ? [] : inState(mirrors, 'copying', 'paused')
+  const questions = await sourceAnswers(context, link, namesOf(promotable))
   const askedMs = context.clock.wallMs()
   let reports = await awaitReports(context, { link: name, mirrors, timeoutMs: LEADERS_TIMEOUT_MS }, () => true)
   // If a leader is too old to report, this fails with that reason.
@@ -51,7 +54,9 @@ export async function failover(
   // List the producers now, because some producer state is dropped when a topic becomes writable.
   const producers = await transactionalProducers(context, name, reports)
   warnings.push(...offsetsAhead(context, link, mirrors))
-  if (command.dryRun !== true) {
+  if (command.dryRun === true) warnings.push(...questions)
+  else {
+    refuseIfAny(questions)
     await move(context, name, mirrors, ({ topicId, problem }) => ({
       from: ['copying', 'paused', 'stopped'],
       state: 'closing',

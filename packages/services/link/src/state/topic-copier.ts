@@ -119,7 +119,7 @@ export class TopicCopier implements Task {
           ? `Topic ${name} is not copied, because link ${mirror.link} already copies a topic with that name.`
           : `Topic ${name} is not copied, because this cluster already has ${name === schemasTopic ? 'schemas of its own' : 'a topic with that name'}.`,
         nextStep: isReadOnly(mirror)
-          ? `To copy it with this link instead, pause link ${mirror.link}, run \`gregor link failover ${mirror.link} ${name}\`, and delete the topic here.`
+          ? `To copy it with this link instead, pause link ${mirror.link}, run \`gregor link failover ${mirror.link} ${name} --yes\`, and delete the topic here.`
           : isOwn
             ? MAKE_ROOM
             : 'Both topics have the same origin. If the source took the topic over from this cluster, run `gregor link reverse`. Otherwise, save the records that you need, and delete the topic here.'

@@ -30,7 +30,7 @@ describe.each(['kill the manager', 'lose the response'] as const)('after the fau
 
   test.each([1, 2])('a failover that was interrupted at step %i still completes', async (step) => {
     const world = failingAt(step, fate)
-    await world.run({ kind: 'failover' })
+    await world.run({ kind: 'failover', confirmed: true })
     await world.pass(2000)
     const mirror = { state: 'failed-over', lostSeconds: 0.25 }
     expect(await world.run({ kind: 'status' })).toMatchObject({

@@ -16,7 +16,7 @@ test('refuses because a topic which the source has re-created was never copied',
   const world = new CommandWorld()
   world.recreatedTopic = 'orders'
   expect(await world.run({ kind: 'promote' })).toMatchObject(refusedWith('source-topic-recreated'))
-  await world.run({ kind: 'failover', topics: ['orders'] })
+  await world.run({ kind: 'failover', confirmed: true, topics: ['orders'] })
   expect(await world.run({ kind: 'promote' })).toMatchObject(refusedWith('topic-exists', 'differences'))
   const differences = [{ code: 'topic-exists', topics: ['orders'] }]
   const result = await world.run({ kind: 'promote', accept: ['topic-exists'] })

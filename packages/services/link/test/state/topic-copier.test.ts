@@ -72,8 +72,8 @@ test.each(['promote', 'failover'] as const)(
   'after %s of a topic, a new topic with that name at the source is reported as not copied',
   async (kind) => {
     const world = new CommandWorld()
-    await world.run({ kind, topics: ['orders'] })
-    await world.run({ kind: 'failover', topics: ['payments'] })
+    await world.run({ kind, confirmed: true, topics: ['orders'] })
+    await world.run({ kind: 'failover', confirmed: true, topics: ['payments'] })
     const { image } = world.controller
     const problemsWith = async (topicId: string) => (await copyOnce({}, { image, topicId })).problems
     expect(await problemsWith(image.topicByName('orders')!.id)).toEqual([])
@@ -84,5 +84,5 @@ test.each(['promote', 'failover'] as const)(
 
 test('if another link already copies a topic, the suggested commands refer to that link', async () => {
   const { problems } = await copyOnce({}, { image: new CommandWorld().controller.image, name: 'second' })
-  expect(problems).toMatchObject([{ nextStep: expect.stringContaining('`gregor link failover dr orders`') }])
+  expect(problems).toMatchObject([{ nextStep: expect.stringContaining('`gregor link failover dr orders --yes`') }])
 })

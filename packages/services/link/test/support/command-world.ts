@@ -34,6 +34,7 @@ export class CommandWorld {
   /** The topic that has a new id at the source. */
   recreatedTopic: string | undefined
   hasAuthorizer = true
+  source: 'up' | 'down' | 'hung' = 'up'
   /** The resource name in the source's ACL. Apart from fences, the source has no other ACLs. */
   allowedTopics = '*'
   /** Changes a leader's report. Returns undefined if the partition has no leader. */
@@ -136,6 +137,8 @@ export class CommandWorld {
 
   #connection(address: object): Connection {
     const request = async ({ name }: { name: string }, message: never) => {
+      if (this.source === 'hung') await never
+      if (this.source === 'down') throw new KafkaError('the connection was refused')
       const respond = this.#responses[name]
       if (respond === undefined) throw new KafkaError(`the source does not support ${name}`, { retriable: false })
       return respond(message)

@@ -100,7 +100,7 @@ export class Operator {
     const accept = ['topic-exists']
     await this.#insist(standby, { kind: 'promote', name, waitMs: 6_000, accept }, async ({ problems }) => {
       const isRecreated = problems.some(({ message }) => message.includes('recreated'))
-      if (isRecreated) await this.#run(standby, { kind: 'failover', name, topics: ['recreated'] })
+      if (isRecreated) await this.#run(standby, { kind: 'failover', name, topics: ['recreated'], confirmed: true })
       return false
     })
     await stopping
@@ -112,7 +112,7 @@ export class Operator {
     const { standby } = this
     const { term } = ledger
     const askedMs = world.nowMs
-    await this.#insist(standby, { kind: 'failover', name })
+    await this.#insist(standby, { kind: 'failover', name, confirmed: true })
     this.#requireSwitched(term, 'failover')
     let link: LinkStatus | undefined
     while ((link = await this.status(standby)) === undefined || link.state !== 'ended') await world.sleep(RETRY_MS)

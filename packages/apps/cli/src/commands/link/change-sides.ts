@@ -1,10 +1,18 @@
 import type { ResultOf, Session } from '@gregor/admin'
-import { failOverLink, promoteLink, reverseLink } from '@gregor/admin/links'
+import { failOverLink, promoteLink, refusalOf, reverseLink } from '@gregor/admin/links'
 import { groupBy } from '@gregor/base'
 import { count, duration, time } from '@gregor/base/format'
 import { bullets, table } from '../../format/table.ts'
 import type { Report } from '../../report.ts'
-import { type ChangeOptions, changeReport, namesText, selection, type SourceOptions, topicsText } from './shared.ts'
+import {
+  type ChangeOptions,
+  changeReport,
+  namesText,
+  problemText,
+  selection,
+  type SourceOptions,
+  topicsText
+} from './shared.ts'
 
 type Failover = ResultOf<typeof failOverLink>
 
@@ -38,13 +46,23 @@ export async function promote(
   )
 }
 
+/** The refusals that `--yes` overrides. */
+const QUESTIONS = new Set(['source-answers', 'removes-much'])
+
 export async function failover(
+  confirm: (question: string) => Promise<boolean>,
   session: Session,
   name: string,
   topics: string[],
-  options: ChangeOptions
+  options: ChangeOptions & { readonly yes?: boolean }
 ): Promise<Report> {
-  const json = await failOverLink.run(session, selection(name, topics, options))
+  const input = { ...selection(name, topics, options), confirmed: options.yes }
+  const json = await failOverLink.run(session, input).catch(async (error: unknown) => {
+    const problems = refusalOf(error)?.problems
+    const isQuestion = problems?.every(({ code }) => QUESTIONS.has(code)) === true
+    if (!isQuestion || !(await confirm(`${problems.map(problemText).join('\n')}\nFail over now?`))) throw error
+    return failOverLink.run(session, { ...input, confirmed: true })
+  })
   if (json.topics.length === 0) return changeReport(json, nothingToDo(name))
   const { dryRun } = json
   return changeReport(
