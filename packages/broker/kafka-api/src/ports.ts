@@ -206,8 +206,19 @@ export interface BrokerPorts {
   readonly forwardWrites: ForwardWrites
   /** Absent if the broker has no links. */
   readonly answerLink?: AnswerLink | undefined
+  /** Absent if the broker has no links. */
+  readonly linkedTopics?: LinkedTopics | undefined
   readonly controller: AdminForwarder & ProducerIdAllocator
 }
+
+/**
+ * Returns the new topics that only the source of a link may create. If they are created on first use, it also asks
+ * that source to create them.
+ */
+export type LinkedTopics = (
+  names: readonly string[],
+  options: { readonly isAutomatic: boolean }
+) => Promise<readonly { readonly name: string; readonly reason: string; readonly isCreated: boolean }[]>
 
 /** Runs a call that a link makes to its source, with the permissions of the link's user. The input is JSON. */
 export type AnswerLink = (

@@ -260,6 +260,7 @@ export function composeNode(resources: NodeResources, node: NodeCallbacks): Node
       checkSchemas: platform.schemaChecks?.(http.node, prepareBatch) ?? (() => Promise.resolve(undefined)),
       sinkState: platform.sinkState?.(http.node),
       forwardWrites: links.forwardWrites,
+      linkedTopics: links.linkedTopics,
       answerLink: http.answerLink,
       logDirs: logs
     }

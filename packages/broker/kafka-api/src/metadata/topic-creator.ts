@@ -10,6 +10,7 @@ import type { Failure } from '../requests/handler.ts'
 import type { RequestContext } from '../requests/request-context.ts'
 import { shareGroupStateSpec } from '../share-state/state-topic.ts'
 import { awaitImage, topicServes } from './await-image.ts'
+import { hasForwardingLink, type LinkedTopicPorts, refuseLinkedTopics } from './linked-topics.ts'
 
 /** The maximum number of topics that are created at the same time. The rest are created when the client retries. */
 const CREATIONS_MAX = 1000
@@ -40,8 +41,7 @@ export async function ensureInternalTopic(
   if (metadata.image.topicByName(name) === undefined) await topicCreator.create([name], user)
 }
 
-export interface TopicCreationPorts {
-  readonly metadata: MetadataSource
+export interface TopicCreationPorts extends LinkedTopicPorts {
   readonly controller: AdminForwarder
   readonly scheduler: Scheduler
   readonly settings: BrokerConfigValues
@@ -84,8 +84,15 @@ async function createAll(
   user: TopicUser
 ): Promise<ReadonlyMap<string, number>> {
   const topics = names.map((name) => topicSpec(name, ports.settings))
-  const failures = await createTopicsFor(ports, user, { topics, details: 'on first use' })
+  const failures = await createTopicsFor(ports, user, { topics, details: 'on first use', isAutomatic: true })
   return new Map(Array.from(failures, ([name, { errorCode }]) => [name, codeForClients(errorCode)]))
+}
+
+interface NewTopics {
+  readonly topics: readonly CreatableTopicInput[]
+  readonly details: string
+  /** Whether the client has only used the names, so that the cluster's defaults apply. */
+  readonly isAutomatic?: boolean
 }
 
 /**
@@ -95,15 +102,20 @@ async function createAll(
 export async function createTopicsFor(
   ports: TopicCreationPorts,
   user: TopicUser,
-  { topics, details }: { readonly topics: readonly CreatableTopicInput[]; readonly details: string }
+  { topics: wanted, details, isAutomatic }: NewTopics
 ): Promise<ReadonlyMap<string, Failure>> {
   const timeoutMs = ports.settings['request.timeout.ms']
-  const names = topics.map(({ name }) => name)
+  const names = wanted.map(({ name }) => name)
   const report = (name: string, errorCode: number): void => {
     const change = { operation: CreateTopicsApi.name, resource: `topic ${name}`, details }
     ports.audit?.changed({ ...actor(user.connection), ...change }, errorCode)
   }
   try {
+    // The broker's own topics, such as the audit log, always belong to this cluster.
+    const isClaimable = ports.audit !== undefined && hasForwardingLink(ports)
+    const failures = isClaimable ? await refuseLinkedTopics(ports, names, { isAutomatic }) : new Map<string, Failure>()
+    const topics = wanted.filter(({ name }) => !failures.has(name))
+    if (topics.length === 0) return failures
     const options = { timeoutMs, from: forwardedFrom(user) }
     const response = await ports.controller.forward(
       CreateTopicsApi,
@@ -111,7 +123,6 @@ export async function createTopicsFor(
       { topics, timeoutMs },
       options
     )
-    const failures = new Map<string, Failure>()
     for (const { name, errorCode, errorMessage } of response.topics) {
       if (errorCode === ErrorCode.TOPIC_ALREADY_EXISTS) continue
       report(name, errorCode)

@@ -1,6 +1,6 @@
 import { groupBy, within } from '@gregor/base'
-import { partitionText } from '@gregor/client'
-import { forwardingOf } from '@gregor/metadata'
+import { partitionText, unlessFailed } from '@gregor/client'
+import { forwardingOf, mirrorsOf } from '@gregor/metadata'
 import {
   attributesOf,
   BATCH_HEADER_BYTES,
@@ -15,6 +15,7 @@ import type { LinkPart } from '../parts.ts'
 import type { LinkPorts } from '../ports.ts'
 import type { PartitionReport } from '../reports.ts'
 import { hasSameSource } from '../source.ts'
+import { creationRefusal, linkOwningName } from './new-topics.ts'
 import { failure } from './outcomes.ts'
 import { ProducerGate } from './producer-gate.ts'
 import { SourceWriter } from './source-writer.ts'
@@ -22,6 +23,8 @@ import type { Write } from './write.ts'
 
 /** A Kafka broker serves one request at a time on each connection, so clients are spread over several connections. */
 const LANES = 8
+/** How long a Metadata response waits for a source. */
+const CREATION_MS = 2000
 
 interface Client {
   readonly lane: number
@@ -60,6 +63,24 @@ export class Forwarder implements LinkPart {
     })
     if (writes.length > 0) this.#enqueue(client, writes, timeoutMs)
     return outcomes
+  }
+
+  /** Returns the new topics that only a source may create. If `isAutomatic`, asks the source to create them. */
+  async claimTopics(names: readonly string[], { isAutomatic }: { readonly isAutomatic: boolean }) {
+    const { image, scheduler } = this.#ports
+    const claimed = names.flatMap((name) => {
+      const link = linkOwningName(image, name)
+      return link === undefined ? [] : { name, link }
+    })
+    const created = new Set<string>()
+    for (const [link, topics] of groupBy(isAutomatic ? claimed : [], (one) => one.link.name)) {
+      // A promotion would leave the new topic behind. The client asks again.
+      if (mirrorsOf(image, link).some(({ state }) => state === 'promoting' || state === 'closing')) continue
+      if (this.#isStopped || image.links.get(link) === undefined) continue
+      const creating = unlessFailed(this.#writerOf(link).createOnFirstUse(topics.map(({ name }) => name)))
+      for (const name of (await within(scheduler, CREATION_MS, creating)) ?? []) created.add(name)
+    }
+    return claimed.map(({ name, link }) => ({ name, reason: creationRefusal(link, name), isCreated: created.has(name) }))
   }
 
   /**

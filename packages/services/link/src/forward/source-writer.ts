@@ -2,6 +2,7 @@ import { groupBy, ZERO_TOPIC_ID } from '@gregor/base'
 import { byTopic, checked, type Connection, KafkaError, partitionText } from '@gregor/client'
 import type { Link } from '@gregor/metadata'
 import { ErrorCode, errorInfo, lastOffsetDeltaOf } from '@gregor/protocol'
+import { MetadataApi } from '@gregor/protocol/messages/metadata'
 import { ProduceApi } from '@gregor/protocol/messages/produce'
 import type { LinkPorts } from '../ports.ts'
 import { openSource, type Source, sourceProblem } from '../source.ts'
@@ -47,6 +48,22 @@ export class SourceWriter {
         (error: unknown) => this.#fail(batches, ErrorCode.NOT_ENOUGH_REPLICAS, error)
       )
     }
+  }
+
+  /** Names the topics as a producer does, so the source's settings and ACLs apply. Returns those that exist now. */
+  async createOnFirstUse(names: readonly string[]): Promise<string[]> {
+    const { cluster } = await this.#open()
+    const request = { topics: names.map((name) => ({ name, topicId: ZERO_TOPIC_ID })), allowAutoTopicCreation: true }
+    const { topics } = await cluster.request(MetadataApi, request, { min: 4 })
+    for (const { name, errorCode } of topics)
+      if (errorCode === ErrorCode.TOPIC_AUTHORIZATION_FAILED)
+        this.#warn(
+          `the source does not allow the link to create topic ${name}`,
+          "Create the topic at the source, or grant the link's user Create on it."
+        )
+    return topics
+      .filter(({ errorCode }) => errorCode === ErrorCode.NONE || errorCode === ErrorCode.LEADER_NOT_AVAILABLE)
+      .map(({ name }) => name!)
   }
 
   close(): void {

@@ -44,6 +44,8 @@ export class NodeLinks {
 
   readonly forwardWrites: Links['forwardWrites'] = async (request) => (await this.#load()).forwardWrites(request)
 
+  readonly linkedTopics: Links['linkedTopics'] = async (...request) => (await this.#load()).linkedTopics(...request)
+
   apply(delta: MetadataDelta): void {
     const { image, whyNotServing } = this.#options
     if (this.#links !== undefined) this.#links.apply(delta)
