@@ -20,6 +20,8 @@ export interface MirrorLog extends LedLog {
    * must raise the epoch before it can append again.
    */
   readonly needsNewEpoch: boolean
+  /** True if this leader began without any files, because the mirror is new or its files were removed. */
+  readonly isNew: boolean
   /** False while too few replicas are in sync, or the disk is short of space. The link then fetches nothing. */
   readonly acceptsRecords: boolean
   /**
@@ -45,6 +47,8 @@ export interface MirrorLog extends LedLog {
   clear(): Promise<void>
   producers(): readonly ActiveProducer[]
 }
+
+export type { ActiveProducer }
 
 export interface MirrorLogs {
   /** Returns an error code unless the partition is a read-only mirror and this broker is its leader. */

@@ -6,7 +6,7 @@ import type { HostedPartitions, Led } from '../hosted-partitions.ts'
 import { restartAt } from '../lifecycle/restored-logs.ts'
 import type { AbortedStart, MirrorLog, MirrorLogs } from '../mirror-types.ts'
 import { ledLogOf } from '../requests/led-log.ts'
-import { startTerm } from './prepare-leader.ts'
+import { newLogs, startTerm } from './prepare-leader.ts'
 import { rewriteAsLeader } from './rewrite.ts'
 
 export const mirrorLogsOf =
@@ -45,6 +45,10 @@ class LedMirror {
   get lastEpoch(): LeaderEpoch {
     const { log } = this.#led
     return log.logEndOffset > log.logStartOffset ? log.lastEpoch : NO_EPOCH
+  }
+
+  get isNew(): boolean {
+    return newLogs.has(this.#led.log)
   }
 
   get needsNewEpoch(): boolean {

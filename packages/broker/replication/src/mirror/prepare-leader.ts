@@ -33,12 +33,17 @@ export function mirrorPreparationOf(
   return () => completePromotion(context, log, { ...point, isFailover }, leaderEpoch)
 }
 
+/** The logs that had neither records nor a history when their current term began. */
+export const newLogs = new WeakSet<PartitionLog>()
+
 /** The term must be durable before the leader appends any records in it. */
 export async function startTerm(
   log: PartitionLog,
   leaderEpoch: LeaderEpoch,
   cut?: MirrorHistory['cut']
 ): Promise<void> {
+  if (log.logEndOffset === 0 && log.mirror.history.terms.length === 0) newLogs.add(log)
+  else newLogs.delete(log)
   // The term is determined first, because the truncation may drop the only epoch of an empty log.
   const history = withNewTerm(log.mirror, log, leaderEpoch)
   await truncateWithEpochs(log, log.logEndOffset)

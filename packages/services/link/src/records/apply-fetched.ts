@@ -1,13 +1,16 @@
 import { KafkaError, partitionText, responseText } from '@gregor/client'
 import { ErrorCode } from '@gregor/protocol'
 import type { PartitionData } from '@gregor/protocol/messages/fetch'
+import type { MirrorLog } from '@gregor/replication'
 import { sourceProblem } from '../source.ts'
 import type { Findings } from './check-fetched.ts'
 import { compactionOf } from './compaction.ts'
 import type { CopyContext } from './copy-context.ts'
 import { scanBatches } from './core/batches.ts'
+import { withAbortMarkers } from './core/lost-markers.ts'
 import type { MirrorPartition } from './mirror-partition.ts'
 import { blockAtOldFormat } from './old-format.ts'
+import { isSameTransaction, openTransactionsOf } from './open-transactions.ts'
 import { batchRejected, notWritable, redirected } from './problems.ts'
 import { remedyCompaction } from './repairs.ts'
 
@@ -17,6 +20,13 @@ const noRecords = Buffer.alloc(0)
 export function failWithCode({ link }: CopyContext, partition: MirrorPartition, code: number): void {
   const error = new KafkaError(`the source cannot serve ${partitionText(partition)}: ${responseText(code)}`, { code })
   partition.fail(sourceProblem(error, link), { isTransient: code !== ErrorCode.TOPIC_AUTHORIZATION_FAILED })
+}
+
+/** Adds the markers that compaction has removed at the source. */
+function completed(partition: MirrorPartition, log: MirrorLog, records: Buffer): Buffer {
+  if (partition.unended.length === 0) return records
+  partition.unended = openTransactionsOf(log).filter((one) => partition.unended.some((old) => isSameTransaction(old, one)))
+  return withAbortMarkers(records, partition.copy.nextOffset, partition.unended)
 }
 
 /** Handles one partition of a fetch response. If the partition cannot continue, it is removed from its fetcher. */
@@ -50,7 +60,7 @@ export function applyFetched(
   }
   partition.hasResponse = true
   if (scanned.bytes > 0) {
-    const appended = log.acceptsRecords ? log.append(records.subarray(0, scanned.bytes)) : undefined
+    const appended = log.acceptsRecords ? log.append(completed(partition, log, records.subarray(0, scanned.bytes))) : undefined
     if (appended?.ok !== true) {
       copy.observe(data.highWatermark, sentMs)
       const refusal = appended?.error.message

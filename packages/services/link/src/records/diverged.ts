@@ -22,6 +22,8 @@ import { readOwnLog } from './own-log.ts'
 interface Range {
   readonly from: number
   readonly to: number
+  /** Selects batches within the range. By default, all are saved. */
+  readonly includes?: (batch: BatchHeader) => boolean
 }
 
 const TOPIC_NAME_LENGTH_MAX = 249
@@ -85,7 +87,7 @@ export async function saveDiverged(
     await producer.flush()
   }
   for await (const [batch, bytes] of batches()) {
-    if (isControl(batch.attributes) || abortedBatches.has(batch.baseOffset)) continue
+    if (isControl(batch.attributes) || abortedBatches.has(batch.baseOffset) || range.includes?.(batch) === false) continue
     const records = recordsIn(batch, bytes, SMALL_BYTES)
     await (records === undefined ? context.largeSaves.run(() => saveLarge(batch, bytes)) : save(records))
   }

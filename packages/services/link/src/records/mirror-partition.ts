@@ -8,12 +8,13 @@ import {
   type PartitionImage,
   storedRecoveryPointOf
 } from '@gregor/metadata'
-import type { LogWatcher, MirrorLog } from '@gregor/replication'
+import type { ActiveProducer, LogWatcher, MirrorLog } from '@gregor/replication'
 import type { PartitionReport } from '../reports.ts'
 import { HeldStarts } from './core/held-starts.ts'
 import { PartitionCopy } from './core/partition-copy.ts'
 import { Suspicion } from './core/suspicion.ts'
 import type { CopyContext } from './copy-context.ts'
+import { openTransactionsOf } from './open-transactions.ts'
 import type { SourceQueries } from './source-queries.ts'
 
 /** A partition's leader at the source. */
@@ -79,6 +80,8 @@ export class MirrorPartition implements LogWatcher {
   slot: number | undefined
   /** The records that have been saved to the `.diverged` topic but not yet truncated from the log. */
   saved: { readonly range: string; readonly count: number } | undefined
+  /** Open transactions whose markers compaction may have removed at the source. They are aborted at the next gap. */
+  unended: readonly ActiveProducer[] = []
   readonly #context: CopyContext
   /** Schedules a lookup of the partition's leader, which runs no earlier than `retryAtMs`. */
   readonly schedule: () => void
@@ -130,6 +133,7 @@ export class MirrorPartition implements LogWatcher {
     if (!found.ok) return undefined
     const log = (this.#log = found.value)
     log.watch(this)
+    if (log.isNew) this.copy.isCopiedAgain = true
     if (log.logEndOffset !== this.copy.nextOffset) this.copy.moveTo(log.logEndOffset)
     this.moved()
     return log
@@ -294,9 +298,7 @@ export class MirrorPartition implements LogWatcher {
       recoveryPointMs: recoveryMs === undefined ? undefined : Math.ceil(nowMs - recoveryMs),
       isRecoveryPointStored: (recoveryMs !== undefined && copy.recoveryMs === undefined) || undefined,
       skippedPurgedAgeMs: this.skippedPurgedMs && nowMs - this.skippedPurgedMs,
-      openTransactions: log
-        .producers()
-        .filter((producer) => producer.currentTransactionStartOffset >= 0)
+      openTransactions: openTransactionsOf(log)
         .map(({ producerId, producerEpoch, currentTransactionStartOffset: firstOffset }) => ({
           producerId: String(producerId),
           producerEpoch,

@@ -1,5 +1,5 @@
 import { sizeText } from '@gregor/base'
-import { durationText, plural } from '@gregor/base/format'
+import { durationText, listText, plural } from '@gregor/base/format'
 import { partitionText, type TopicPartition } from '@gregor/client'
 import type { LinkProblem } from '@gregor/metadata'
 
@@ -80,6 +80,12 @@ export const expired = (subject: Subject, from: number, to: number): LinkProblem
   nextStep: "Raise the topic's retention at the source, or fix the cause of the link's delay. Copying has continued."
 })
 
+export const stillInBucket = (subject: Subject, offset: number): LinkProblem => ({
+  code: 'truncated-in-bucket',
+  message: `${partitionText(subject)} is tiered, and was truncated at offset ${offset}. If the removed records were uploaded, \`gregor restore\` and \`gregor topics undelete\` bring them back until the partition uploads again, and a transaction that spans that offset may keep its former outcome in the bucket`,
+  nextStep: `If a transaction spans that offset, or you need a clean bucket now, copy the topic again. ${copyFromScratch(subject)}`
+})
+
 export const diverged = (
   subject: Subject,
   cut: { from: number; to: number; saved: number; savedIn: string; isCopiedAgain: boolean }
@@ -89,7 +95,16 @@ export const diverged = (
   nextStep:
     cut.saved === 0
       ? 'No action is needed. Copying has continued.'
-      : `Read the records with \`gregor consume ${cut.savedIn}\`, and write those that you need to the source. Copying has continued.`
+      : `Read the records with \`gregor consume ${cut.savedIn}\`, and write those that you need to the source. Two records with the same gregor.partition and gregor.offset headers may be copies of one record. Copying has continued.`
+})
+
+export const outcomeUnknown = (
+  subject: Subject,
+  { producerIds, saved, savedIn }: { producerIds: readonly number[]; saved: number; savedIn: string }
+): LinkProblem => ({
+  code: 'transaction-outcome-unknown',
+  message: `the source removed offsets of ${partitionText(subject)} that may have held the end of ${plural(producerIds.length, 'open transaction')} (producer ${listText(producerIds)}); the outcome is unknown, so the mirror treats the copied part as aborted, after saving ${plural(saved, 'record')} in topic ${savedIn}`,
+  nextStep: `Read the records with \`gregor consume ${savedIn}\`, and check in your application whether they were committed. Copying has continued.`
 })
 
 const overtaken = (subject: Subject, deleteRetentionMs: number): string =>

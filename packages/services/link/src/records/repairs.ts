@@ -1,12 +1,16 @@
 import { asError, Offset } from '@gregor/base'
 import { partitionText } from '@gregor/client'
 import { type LinkProblem, storedCutOf } from '@gregor/metadata'
-import type { AbortedStart } from '@gregor/replication'
+import { baseOffsetOf, type BatchHeader } from '@gregor/protocol'
+import type { AbortedStart, ActiveProducer } from '@gregor/replication'
 import { type Compaction, compactionOf } from './compaction.ts'
 import type { CopyContext } from './copy-context.ts'
+import { abortMarkers } from './core/lost-markers.ts'
 import { divergedTopicOf, saveDiverged } from './diverged.ts'
 import type { MirrorPartition } from './mirror-partition.ts'
-import { copiedAgain, diverged, expired, localFailure, tombstonesMissed } from './problems.ts'
+import { compactedAtSource, endedAtSource } from './open-transactions.ts'
+import { readOwnLog } from './own-log.ts'
+import { copiedAgain, diverged, expired, localFailure, outcomeUnknown, stillInBucket, tombstonesMissed } from './problems.ts'
 
 /** A broker with outdated metadata can serve an earlier log, but not for long. */
 const CONFIRM_MS = 3000
@@ -73,13 +77,24 @@ export function cutDiverged(
   commonEnd: number,
   findAborted: () => Promise<readonly AbortedStart[]>
 ): void {
+  const failure = `cannot move the records that the source does not have to ${divergedTopicOf(mirror.topic)}`
+  repair(context, mirror, failure, async (isCurrent) => {
+    const aborted = await findAborted()
+    if (isCurrent()) await saveAndCut(context, mirror, { commonEnd, aborted }, isCurrent)
+  })
+}
+
+async function saveAndCut(
+  context: CopyContext,
+  mirror: MirrorPartition,
+  { commonEnd, aborted }: { readonly commonEnd: number; readonly aborted: readonly AbortedStart[] },
+  isCurrent: () => boolean
+): Promise<void> {
   const log = mirror.log!
   const [from, to] = [Math.max(commonEnd, log.logStartOffset), log.logEndOffset]
   const savedIn = divergedTopicOf(mirror.topic)
   const compaction = compactionOf(context, log)
   const isCopiedAgain = compaction !== undefined && !compaction.isArchive
-  repair(context, mirror, `cannot move the records that the source does not have to ${savedIn}`, async (isCurrent) => {
-    const aborted = await findAborted()
     // If a later step fails, the next attempt must not write the same records again.
     const range = `${from} ${to} ${log.lastEpoch}`
     if (mirror.saved?.range !== range) {
@@ -91,6 +106,7 @@ export function cutDiverged(
     const saved = mirror.saved.count
     if (!isCurrent()) return
     await addIncident(context, mirror, diverged(mirror, { from: commonEnd, to, saved, savedIn, isCopiedAgain }))
+    if (log.config['remote.storage.enable']) await addIncident(context, mirror, stillInBucket(mirror, commonEnd))
     if (isCopiedAgain && isCurrent()) await forgetRecoveryPoint(context, mirror)
     if (isCurrent()) await forgetCutAbove(context, mirror, commonEnd)
     if (!isCurrent()) return
@@ -101,7 +117,6 @@ export function cutDiverged(
     mirror.saved = undefined
     await log.cut(Offset(endOffset), aborted)
     context.meters.diverged.inc(to - from)
-  })
 }
 
 /**
@@ -140,16 +155,54 @@ export function rewindEmpty(context: CopyContext, mirror: MirrorPartition, offse
  */
 export function skipExpired(context: CopyContext, mirror: MirrorPartition, from: number, to: number): void {
   const log = mirror.log!
+  const { broker, epoch } = mirror.route!
+  const keepsRecords = context.link.keepsRecords || mirror.holdsStart
   repair(context, mirror, "cannot continue at the source's log start offset", async (isCurrent) => {
+    const place = { topic: mirror.topic, partition: mirror.partition, epoch }
+    const ended = keepsRecords ? await endedAtSource(log, broker.queries, place) : []
+    if (!isCurrent()) return
+    if (ended.length > to - log.logEndOffset) return makeRoom(context, mirror, isCurrent)
     const isLoss = from > 0 || mirror.hasStarted || mirror.recoveryMs() !== undefined
     if (isLoss) await addIncident(context, mirror, expired(mirror, from, to))
     if (!isCurrent()) return
     if (mirror.holdsStart) mirror.skippedPurgedMs = context.ports.clock.monotonicMs()
-    const keepsRecords = context.link.keepsRecords || mirror.holdsStart
+    if (ended.length > 0) {
+      await saveTransactions(context, mirror, ended, isCurrent)
+      if (!isCurrent()) return
+      const markers = abortMarkers(ended, { offset: log.logEndOffset, leaderEpoch: log.lastEpoch })
+      const appended = log.append(Buffer.concat(markers))
+      if (!appended.ok) throw new Error(appended.error.message)
+    }
     if (!keepsRecords || log.logStartOffset === log.logEndOffset) await log.setLogStart(Offset(to))
     mirror.copy.moveTo(to)
     if (isLoss) context.meters.expired.inc(to - from)
   })
+}
+
+/** Each abort marker needs an offset. Moves the last batch to the `.diverged` topic, which frees at least one. */
+async function makeRoom(context: CopyContext, mirror: MirrorPartition, isCurrent: () => boolean): Promise<void> {
+  const last = await readOwnLog(context, mirror, mirror.log!.logEndOffset - 1, 1)
+  if (!last.ok) throw new Error(last.error.message)
+  if (isCurrent()) await saveAndCut(context, mirror, { commonEnd: baseOffsetOf(last.value), aborted: [] }, isCurrent)
+}
+
+/** Saves the records of transactions that are about to be aborted although the source may have committed them. */
+async function saveTransactions(
+  context: CopyContext,
+  mirror: MirrorPartition,
+  open: readonly ActiveProducer[],
+  isCurrent: () => boolean
+): Promise<void> {
+  const log = mirror.log!
+  const starts = new Map<number, number>(open.map((one) => [one.producerId, one.currentTransactionStartOffset]))
+  const range = {
+    from: Math.max(log.logStartOffset, Math.min(...starts.values())),
+    to: log.logEndOffset,
+    includes: ({ producerId, baseOffset }: BatchHeader) => baseOffset >= (starts.get(producerId) ?? Infinity)
+  }
+  const saved = await context.saves.run(() => saveDiverged(context, mirror, range, isCurrent))
+  const savedIn = divergedTopicOf(mirror.topic)
+  await addIncident(context, mirror, outcomeUnknown(mirror, { producerIds: [...starts.keys()], saved, savedIn }))
 }
 
 /** Handles a compacted partition that may have missed tombstones or transaction markers. */
@@ -160,6 +213,7 @@ export function remedyCompaction(
   { deleteRetentionMs, isArchive }: Compaction
 ): void {
   const log = mirror.log!
+  const { broker, epoch } = mirror.route!
   const remedy = isArchive ? 'report' : wanted
   repair(context, mirror, 'cannot copy the compacted partition again', async (isCurrent) => {
     await addIncident(
@@ -168,7 +222,14 @@ export function remedyCompaction(
       (remedy === 'report' ? tombstonesMissed : copiedAgain)(mirror, deleteRetentionMs)
     )
     if (!isCurrent()) return
-    if (remedy === 'report') return mirror.copy.appliedRemedy(remedy)
+    if (remedy === 'report') {
+      const place = { topic: mirror.topic, partition: mirror.partition, epoch }
+      const gone = await compactedAtSource(log, broker.queries, place)
+      if (gone.length > 0 && isCurrent()) await saveTransactions(context, mirror, gone, isCurrent)
+      if (!isCurrent()) return
+      mirror.unended = gone
+      return mirror.copy.appliedRemedy(remedy)
+    }
     await forgetRecoveryPoint(context, mirror)
     if (!isCurrent()) return
     mirror.copy.appliedRemedy(remedy)

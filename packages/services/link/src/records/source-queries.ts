@@ -9,7 +9,8 @@ import {
   partitionText,
   type TopicPartition
 } from '@gregor/client'
-import { hasWholeBatch } from '@gregor/protocol'
+import { batchesOf, ErrorCode, hasWholeBatch } from '@gregor/protocol'
+import { DescribeProducersApi } from '@gregor/protocol/messages/describe-producers'
 import { FetchApi, type PartitionData } from '@gregor/protocol/messages/fetch'
 import { ListOffsetsApi } from '@gregor/protocol/messages/list-offsets'
 import { type EpochEndOffset, OffsetForLeaderEpochApi } from '@gregor/protocol/messages/offset-for-leader-epoch'
@@ -148,6 +149,31 @@ export class SourceQueries {
     return (data.abortedTransactions ?? [])
       .filter(({ firstOffset }) => firstOffset < offset)
       .map(({ producerId, firstOffset }) => ({ producerId: ProducerId(producerId), firstOffset: Offset(firstOffset) }))
+  }
+
+  /** Returns the first offset of each producer's open transaction. A source before Kafka 2.8 (KIP-664) names none. */
+  async transactionStarts({ topic, partition }: Queried): Promise<Map<number, number>> {
+    const connection = await this.#connect()
+    if (!connection.served.has(DescribeProducersApi.key)) return new Map()
+    const request = { topics: [{ name: topic, partitionIndexes: [partition] }] }
+    const found = (await connection.request(DescribeProducersApi, request)).topics[0]?.partitions[0]
+    checked(found?.errorCode ?? ErrorCode.UNKNOWN_SERVER_ERROR, 'the source did not describe its producers')
+    return new Map(found!.activeProducers.map((one) => [one.producerId, one.currentTxnStartOffset]))
+  }
+
+  /** Whether the source has a record of the producer in the range. */
+  async hasRecordsOf(queried: Queried, producerId: number, range: { from: number; to: number }): Promise<boolean> {
+    const [start] = (await this.offsets([queried], logPlace.earliest)).values()
+    checked(start?.errorCode ?? ErrorCode.UNKNOWN_SERVER_ERROR, 'the source did not return its log start offset')
+    for (let offset = Math.max(range.from, start!.offset); offset < range.to; ) {
+      const [data] = (await this.read([{ ...queried, offset, maxBytes: 1 << 20 }])).values()
+      checked(data?.errorCode ?? ErrorCode.UNKNOWN_SERVER_ERROR, 'the source rejected a fetch')
+      const batches = [...batchesOf(data!.records ?? Buffer.alloc(0))]
+      if (batches.length === 0) throw new KafkaError(`the source has not returned offset ${offset} yet`)
+      if (batches.some((one) => one.producerId === producerId && one.count > 0 && one.baseOffset < range.to)) return true
+      offset = batches.at(-1)!.lastOffset + 1
+    }
+    return false
   }
 
   #connect(): Promise<Connection> {

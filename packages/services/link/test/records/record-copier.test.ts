@@ -1,11 +1,15 @@
 import { beforeAll, describe, expect, test } from '@jest/globals'
 import {
+  attributesOf,
+  baseOffsetOf,
   BATCH,
   buildEndTransactionBatch,
   CompressionCodec,
   computeCrc,
   ControlRecordType,
   ErrorCode,
+  isAbortMarker,
+  isControl,
   prepareZstd,
   setBaseOffset,
   setLeaderEpoch
@@ -524,6 +528,29 @@ describe('retention and compaction', () => {
       expect(broker.scrape()['gregor_link_lost_records_total dr expired']).toBe(2)
     }
   )
+
+  test.each([
+    { removed: [0, 2], aborts: [2], saved: ['open'] },
+    { removed: [2], aborts: [], saved: [] }
+  ])('a compacted archive aborts an open transaction only if the source has none of it left: %j', async (scenario) => {
+    const configs = { 'cleanup.policy': 'compact,delete', 'delete.retention.ms': '5000' }
+    const broker = new CopyingBroker({ configs, link: { keepsRecords: true } })
+    broker.theirs.write(['open'], { producerId: 7, producerEpoch: 0, transactional: true })
+    broker.theirs.write(['plain'])
+    await broker.start().caughtUp()
+    const producer = { producerId: 7, producerEpoch: 0, coordinatorEpoch: -1, lastTimestampMs: 1 }
+    broker.own.producers = [{ ...producer, currentTransactionStartOffset: 0 }]
+    broker.setLink({ state: 'paused' })
+    broker.theirs.write(['removed', 'later'])
+    broker.theirs.compactAway(...scenario.removed)
+    await broker.time.pass(6000)
+    broker.setLink({ state: 'running' })
+    await broker.caughtUp()
+    const aborts = broker.own.batches.filter((batch) => isControl(attributesOf(batch)) && isAbortMarker(batch, 0))
+    expect(aborts.map((batch) => baseOffsetOf(batch))).toEqual(scenario.aborts)
+    expect(broker.saved.map(({ value }) => String(value))).toEqual(scenario.saved)
+    expect(broker.incidents.filter(({ code }) => code === 'transaction-outcome-unknown')).toHaveLength(aborts.length)
+  })
 
   test.each([
     { pausedMs: 6000, removed: [0, 2], restarts: false, codes: ['copied-again'], values: ['b', 'd'] },

@@ -40,9 +40,11 @@ class OwnLog extends BatchLog {
   /** If set, the followers have stopped at this offset. */
   stuckAt: number | undefined
   acceptsRecords = true
+  isNew = false
   cutInEpoch = -1
   abortedAtCut: readonly object[] = []
   readonly unverifiable: object[] = []
+  producers: readonly object[] = []
   readonly watchers = new Set<LogWatcher>()
 
   get committed(): number {
@@ -228,6 +230,7 @@ export class CopyingBroker {
       logStartOffset: () => log.start,
       logEndOffset: () => log.end,
       lastEpoch: () => (log.end > log.start ? log.epochs.at(-1)![0] : -1),
+      isNew: () => log.isNew,
       acceptsRecords: () => log.acceptsRecords,
       needsNewEpoch: () => log.cutInEpoch === leaderEpoch
     }
@@ -237,7 +240,7 @@ export class CopyingBroker {
       readableEnd: () => log.committed,
       watch: (watcher: LogWatcher) => log.watchers.add(watcher),
       unwatch: (watcher: LogWatcher) => log.watchers.delete(watcher),
-      producers: () => [],
+      producers: () => log.producers,
       append(records: Buffer) {
         for (const batch of batchesOf(records)) {
           if (batch.leaderEpoch >= leaderEpoch || log.cutInEpoch === leaderEpoch)

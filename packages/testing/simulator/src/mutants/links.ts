@@ -92,7 +92,7 @@ const mutants: readonly Mutant[] = [
   },
   {
     name: 'link-cut-ignores-compaction',
-    in: 'cutDiverged',
+    in: 'saveAndCut',
     find: 'compaction !== undefined && !compaction.isArchive',
     replace: 'false',
     breaks:
