@@ -163,9 +163,9 @@ test('follows changes, never overwrites a local topic, and keeps the mirror of a
   })
   await a.admin.deleteAcls({ filters: [aclOf('User:alice'), aclOf('User:both')] })
   await a.admin.deleteTopics({ topics: ['doomed'], timeout })
-  const isStopped = async () => (await b.status()).mirrors.some(({ state }) => state === 'stopped')
-  await until('a mirror has stopped', isStopped)
-  await until('both problems are reported', async () => String(await b.codes()) === 'source-topic-deleted,topic-exists')
+  const isStopped = async () => (await b.status()).mirrors.some(({ state }) => state === 'source-deleted')
+  await until('the deletion is noticed', isStopped)
+  await until('the clash is reported', async () => String(await b.codes()) === 'topic-exists')
   await until('the config is copied', async () => (await b.overrides('out'))['max.message.bytes'] === '5000')
   await until('the ACLs are removed', async () => (await b.status()).missingUsers.length === 0)
   const { principal: _, ...anyPrincipal } = aclOf('')
@@ -173,7 +173,7 @@ test('follows changes, never overwrites a local topic, and keeps the mirror of a
   expect(resources[0]?.acls.map(({ principal }) => principal)).toEqual(['User:both'])
   const { mirrors } = await b.status()
   expect(mirrors.filter(({ topic }) => ['doomed', 'late', 'out'].includes(topic))).toMatchObject([
-    { topic: 'doomed', state: 'stopped' },
+    { topic: 'doomed', state: 'source-deleted' },
     { topic: 'out', partitions: 3 }
   ])
   expect(await b.call('/metrics')).toContain('gregor_link_problems{link="dr"} 1\n')

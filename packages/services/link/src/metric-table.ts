@@ -23,7 +23,7 @@ export const linkMetrics = defineMetrics({
   partitions: {
     name: 'gregor_link_partitions',
     type: 'gauge',
-    help: 'Read-only mirror partitions that this broker leads, by state: copying, paused, stopped, promoting or closing',
+    help: 'Read-only mirror partitions that this broker leads, by state: copying, paused, stopped, source-deleted, promoting or closing',
     labels: ['link', 'state']
   },
   lostRecords: {
@@ -47,7 +47,7 @@ export const linkMetrics = defineMetrics({
   sourceWrites: {
     name: 'gregor_link_source_writes_after_failover',
     type: 'gauge',
-    help: 'Partitions of the old source that have accepted writes since the failover',
+    help: 'Partitions in which the old source has records that this cluster lacks after a failover or a promotion, unless they were acknowledged',
     labels: ['link']
   }
 })

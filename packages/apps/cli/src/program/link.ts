@@ -66,7 +66,7 @@ export function addLink(program: Command): void {
     byTopic('reverse', 'make the old source a mirror of the cluster that took over; run it against the old source'),
     false
   ).action(linkAction(async () => (await sides()).reverse))
-  change('acknowledge', "remove a link's incidents from its status").action(
+  change('acknowledge', "remove a link's incidents, and the records found at the old source, from its status").action(
     linkAction(async () => (await changes()).acknowledge)
   )
   change('delete', 'delete a link that has no read-only mirrors; all topics are kept').action(

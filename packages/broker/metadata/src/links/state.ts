@@ -16,6 +16,10 @@ export const mirrorsOf = (image: MetadataImage, link: string): Mirror[] =>
 export const isReadOnly = (mirror: Mirror | undefined): mirror is Mirror =>
   mirror !== undefined && mirror.state !== 'promoted' && mirror.state !== 'failed-over'
 
+/** Whether this is a read-only mirror of a topic that the source has deleted, and may have created again. */
+export const isOrphan = ({ problem }: Pick<Mirror, 'problem'>): boolean =>
+  problem?.code === 'source-topic-deleted' || problem?.code === 'source-topic-recreated'
+
 /**
  * Returns the topic's mirror state if its link is forwarding produce requests to the source or is holding them back.
  */

@@ -41,6 +41,26 @@ export interface Link {
   readonly differences?: Readonly<Record<string, readonly LinkDifference[]>> | undefined
   /** The mirrors whose records differed from the source's when they were last verified. */
   readonly differingRecords?: readonly (LinkDifference & { readonly topicId: TopicId })[] | undefined
+  /** What the old source had, when it was last seen, beyond the points at which this cluster took over. */
+  readonly strandedRanges?: readonly StrandedRange[] | undefined
+  /** The ranges that an operator has seen. Only records beyond their ends are reported. */
+  readonly acknowledgedRanges?: readonly StrandedRange[] | undefined
+}
+
+/** Offsets of one partition of the old source that this cluster does not have. */
+export interface StrandedRange {
+  readonly topic: string
+  readonly partition: number
+  /** The mirror's `sinceMs`, which identifies the change of sides. Undefined if the topic was never copied. */
+  readonly sinceMs?: number | undefined
+  readonly offset: number
+  readonly endOffset: number
+  /** Markers and aborted records do not count. */
+  readonly records: number
+  /** The number of transactions that have only their commit marker in the range. */
+  readonly commits: number
+  /** If false, `records` is an upper bound. */
+  readonly isExact: boolean
 }
 
 /**

@@ -71,7 +71,7 @@ function observationsOf({ name, problems, incidents, recoveryPointSeconds }: Lin
 const verbs: Partial<Record<ConditionId, string>> = {
   'link-behind': 'is behind',
   'link-waits': 'is not up to date',
-  'link-source-written': 'has failed over, but its source is still in use'
+  'link-source-written': 'has left records at its old source'
 }
 
 /**

@@ -61,7 +61,7 @@ export const conditions = {
   'broker-unreachable': problem('critical', 'An unfenced broker does not respond at its advertised address.'),
   'shared-address': problem('critical', 'Several brokers advertise the same address.'),
   'migration-failed': problem('critical', "The check after a migration found differences from Kafka's files."),
-  'link-source-written': problemAlert('critical', 'The old source of a link accepts writes after a failover.'),
+  'link-source-written': problemAlert('critical', 'The old source of a link has records that this cluster lacks.'),
   'bucket-settings-wrong': see(
     'bucket-fails',
     problem(

@@ -8,9 +8,11 @@ export const differenceCodes: readonly string[] = [
   'acls-not-enforced',
   'config-not-copied',
   'missing-users',
+  'not-applied',
   'not-compared',
   'records-differ',
   'schema-not-copied',
+  'source-topic-recreated',
   'topic-exists'
 ]
 

@@ -49,7 +49,7 @@ export const resumeLink = nodeOperation({
 export const acknowledgeIncidents = nodeOperation({
   ...common,
   name: 'link acknowledge',
-  summary: "Removes a link's incidents from its status.",
+  summary: "Removes a link's incidents, and the records found at the old source, from its status.",
   route: 'POST /links/{name}/acknowledge',
   input: s.object(changeFields),
   result: s.object({ ...resultFields, incidents: s.integer() })

@@ -16,7 +16,7 @@ const progressFields = {
 
 const mirror = s.object({
   topic: s.string(),
-  state: s.oneOf(['copying', 'paused', 'stopped', 'promoting', 'closing', 'promoted', 'failed-over']),
+  state: s.oneOf(['copying', 'paused', 'stopped', 'source-deleted', 'promoting', 'closing', 'promoted', 'failed-over']),
   sinceMs: s.number(),
   partitions: s.integer(),
   ...progressFields,

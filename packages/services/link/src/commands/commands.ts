@@ -5,6 +5,7 @@ import type { LinkPart } from '../parts.ts'
 import { openSource } from '../source.ts'
 import { type CommandContext, interrupted, problem, RefusedError, requireLink } from './context.ts'
 import { create } from './create.ts'
+import { releaseOrphans } from './deleted-topics.ts'
 import { failingOver, failover, finish } from './failover.ts'
 import { fencedInVain, removeFence } from './fence.ts'
 import { acknowledge, deleteLink, pauseLink, resumeLink } from './manage.ts'
@@ -160,7 +161,7 @@ function dispatch(context: CommandContext, command: Exclude<LinkCommand, { kind:
     case 'resume':
       return resumeLink(context, command)
     case 'promote':
-      return promote(context, command)
+      return promote(context, command).then((result) => releaseOrphans(context, command, result))
     case 'failover':
       return failover(context, command)
     case 'reverse':

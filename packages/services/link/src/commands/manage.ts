@@ -1,5 +1,6 @@
-import type { Mirror } from '@gregor/metadata'
+import { isOrphan, type Mirror } from '@gregor/metadata'
 import type { PartitionReport } from '../reports.ts'
+import { strandedRanges, withAcknowledged } from '../state/stranded.ts'
 import { type CommandContext, problem, problemOf, RefusedError, refuseIfAny, requireLink } from './context.ts'
 import {
   awaitReports,
@@ -61,7 +62,7 @@ export async function resumeLink(context: CommandContext, command: LinkCommand<'
   const { name, state } = requireActive(context, command.name)
   if (state === 'paused' && !isWholeLink(command))
     refuseIfAny([problem('paused', 'the whole link is paused', `Run \`gregor link resume ${name}\` without topics.`)])
-  const selected = selectReadOnly(context, name, command)
+  const selected = selectReadOnly(context, name, command).filter((one) => !(isWholeLink(command) && isOrphan(one)))
   const mirrors = inState(selected, 'paused', 'stopped')
   const linkState = state === 'paused' ? 'running' : undefined
   if (command.dryRun !== true)
@@ -79,10 +80,15 @@ export async function acknowledge(
   context: CommandContext,
   command: LinkCommand<'acknowledge'>
 ): Promise<LinkResults['acknowledge']> {
-  const { name } = requireLink(context, command.name)
+  const link = requireLink(context, command.name)
+  const { name } = link
   const incidents = context.image.incidents.values(name)
+  const ranges = strandedRanges(context.image, link)
+  if (command.dryRun !== true && ranges.length > 0)
+    await context.change({ kind: 'update-link', name, fields: { acknowledgedRanges: withAcknowledged(link, ranges) } })
   if (command.dryRun !== true && incidents.length > 0) await context.change({ kind: 'clear-incidents', link: name })
-  return { ...changeResult(command, [...new Set(namesOf(incidents))]), incidents: incidents.length }
+  const topics = [...new Set(namesOf([...incidents, ...ranges]))]
+  return { ...changeResult(command, topics), incidents: incidents.length + new Set(namesOf(ranges)).size }
 }
 
 /** Keeps all topics, ACLs and group offsets. */

@@ -17,6 +17,7 @@ import {
   wait,
   withSource
 } from './context.ts'
+import { awaitDeletions, selectLive } from './deleted-topics.ts'
 import { concerning, knownDifferences, refuseUnaccepted, requireKnownCodes, unaccepted } from './differences.ts'
 import {
   catchUp,
@@ -69,17 +70,18 @@ export async function promote(context: CommandContext, command: Command): Promis
   const link = requireLink(context, command.name)
   requireKnownCodes(context, command)
   const deadlineMs = context.clock.monotonicMs() + (command.waitMs ?? DEFAULT_WAIT_MS)
-  const selected = selectReadOnly(context, link.name, command)
+  const selected = selectLive(context, link.name, command)
   if (selected.length === 0 && (link.state === 'ended' || !isWholeLink(command)))
     return { ...changeResult(command, []), partitions: [], fenced: false, differences: [] }
   refuseIdle(link, selected)
   return withSource(context, link, async (source) => {
+    await awaitDeletions(context, source, { link, selection: command, deadlineMs })
     const warnings: LinkProblem[] = []
     const clashes = isWholeLink(command) ? await awaitNewTopics(context, source, link, deadlineMs) : []
     await refuseEarly(context, command, clashes)
     let differences: StatusProblem[] = []
     const requireAccepted = (): void => refuseUnaccepted(command, (differences = differing(context, command, clashes)))
-    const promotion = { context, source, link, mirrors: selectReadOnly(context, link.name, command), requireAccepted }
+    const promotion = { context, source, link, mirrors: selectLive(context, link.name, command), requireAccepted }
     const startedMs = context.clock.wallMs()
     const topics = namesOf(promotion.mirrors)
     const toFence = command.fence === true ? await atSource(link, checkFence(source, topics)) : []

@@ -131,7 +131,15 @@ async function plan(context: CommandContext, source: Source, command: Command, c
   refuseIfAny(await aclProblems(source, link))
   const added = namesOf(others).filter((topic) => !clashes.includes(topic))
   const foreignFences = pairs.filter(({ topic, there }) => !there.isFenced && image.acls.has(aclText(fenceAcl(topic))))
+  const theirs = new Set(namesOf(all))
+  const onlyHere = [...image.topics.values()].map(({ name }) => name).filter((name) => isCopied(name) && !theirs.has(name))
   const warnings: LinkProblem[] = [
+    ...problemOf(
+      onlyHere.sort(),
+      'topics-only-here',
+      'the other cluster does not have these topics, so they keep their records here and still accept writes',
+      'Move their producers, and write the records that you need to the other cluster.'
+    ),
     ...problemOf(
       clashes,
       'topic-exists',

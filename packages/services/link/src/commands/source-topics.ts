@@ -54,7 +54,7 @@ export function missingPermissions(
  * Gregor cluster.
  */
 export async function readJsonConfig<Value>(
-  { cluster }: Source,
+  { cluster }: Pick<Source, 'cluster'>,
   topics: readonly string[],
   key: string
 ): Promise<ReadonlyMap<string, Value>> {

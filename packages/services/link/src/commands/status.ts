@@ -1,7 +1,7 @@
 import type { LinkStatus } from '@gregor/admin/links'
 import { duration } from '@gregor/base/format'
 import { partitionText } from '@gregor/client'
-import { isReadOnly, type Link, type LinkProblem } from '@gregor/metadata'
+import { isOrphan, isReadOnly, type Link, type LinkProblem } from '@gregor/metadata'
 import { lagOf } from '../records/core/lag.ts'
 import { isBottleneck } from '../records/problems.ts'
 import type { PartitionReport, SyncReport } from '../reports.ts'
@@ -37,7 +37,7 @@ async function statusOf(context: CommandContext, link: Link): Promise<LinkStatus
   const { name, state, bootstrap, sourceClusterId, forwardsWrites } = link
   const reports = await readReports(context, name)
   const mirrors = namedMirrors(context, name)
-  const readOnly = mirrors.filter(isReadOnly)
+  const readOnly = mirrors.filter(isLive)
   const sync = context.state.report(name)
   const problems = problemsOf(context, link, { mirrors: readOnly, reports, sync })
   const incidents = context.image.incidents
@@ -59,16 +59,24 @@ async function statusOf(context: CommandContext, link: Link): Promise<LinkStatus
     missingUsers: sync.missingUsers,
     mirrors: mirrors.map((mirror): MirrorStatus => ({
       topic: mirror.topic,
-      state: mirror.state === 'copying' && state === 'paused' ? 'paused' : mirror.state,
+      state: shownState(link, mirror),
       sinceMs: mirror.sinceMs,
       partitions: partitionsOf(context, [mirror]).length,
-      ...progressOf(context, link, [mirror].filter(isReadOnly), reports),
+      ...progressOf(context, link, [mirror].filter(isLive), reports),
       lostSeconds: mirror.state === 'failed-over' ? seconds(mirror.lostMs) : null
     })),
     problems,
     differences: mergeProblems(knownDifferences(context, name)),
     incidents
   }
+}
+
+/** The mirror of a deleted topic has nothing left to copy, so it has neither a lag nor a problem. */
+const isLive = (mirror: NamedMirror): boolean => !isOrphan(mirror) && isReadOnly(mirror)
+
+function shownState(link: Link, mirror: NamedMirror): MirrorStatus['state'] {
+  if (mirror.state === 'stopped' && isOrphan(mirror)) return 'source-deleted'
+  return mirror.state === 'copying' && link.state === 'paused' ? 'paused' : mirror.state
 }
 
 /** A partition learns the source's end offset only by fetching. */
@@ -99,7 +107,8 @@ function problemsOf(context: CommandContext, link: Link, { mirrors, reports, syn
     ...mirrors.flatMap(({ problem: found, topic }) => (found === undefined ? [] : { ...found, topic })),
     ...partitions.flatMap((place) => {
       const found = reports.get(partitionText(place))?.problem
-      return found === undefined ? [] : { ...found, topic: place.topic }
+      // A leader sees a deletion shortly before the link confirms it.
+      return found === undefined || isOrphan({ problem: found }) ? [] : { ...found, topic: place.topic }
     })
   ])
   const unreported = partitions.filter((place) => !reports.has(partitionText(place)))

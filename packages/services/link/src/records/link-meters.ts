@@ -1,12 +1,14 @@
 import type { Counter, Metrics } from '@gregor/base'
+import { isOrphan, type Mirror } from '@gregor/metadata'
 import { linkMetrics } from '../metric-table.ts'
 import { lagOf } from './core/lag.ts'
 import type { PartitionCopy } from './core/partition-copy.ts'
 
-const STATES = ['copying', 'paused', 'stopped', 'promoting', 'closing'] as const
+const STATES = ['copying', 'paused', 'stopped', 'source-deleted', 'promoting', 'closing'] as const
 
 interface MeasuredPartition {
   readonly state: string
+  readonly mirror: Mirror
   readonly copy: PartitionCopy
   readonly committedOffset: number
   readonly ledSinceMs: number
@@ -35,13 +37,15 @@ export class LinkMeters {
     const counts = new Map<string, number>()
     let [worstMs, lag, isLagKnown] = [0, 0, true]
     for (const partition of partitions) {
-      const { committedOffset, copy } = partition
+      const { committedOffset, copy, mirror } = partition
+      const state = isOrphan(mirror) ? 'source-deleted' : partition.state
+      counts.set(state, (counts.get(state) ?? 0) + 1)
+      if (isOrphan(mirror)) continue
       const recoveryPointMs = nowMs - (partition.recoveryMs() ?? partition.ledSinceMs)
       const own = lagOf({ sourceEndOffset: copy.sourceEndOffset, committedOffset, recoveryPointMs })
       worstMs = Math.max(worstMs, recoveryPointMs)
       lag += own ?? 0
       isLagKnown &&= own !== undefined
-      counts.set(partition.state, (counts.get(partition.state) ?? 0) + 1)
     }
     metrics.gauge(linkMetrics.recoveryPoint, { link }).set(Math.ceil(worstMs) / 1000)
     if (isLagKnown || lag > 0) metrics.gauge(linkMetrics.lag, { link }).set(lag)

@@ -1,4 +1,4 @@
-import type { Link } from '@gregor/metadata'
+import type { Link, StrandedRange } from '@gregor/metadata'
 import { linkMetrics } from '../metric-table.ts'
 import type { LinkContext } from '../parts.ts'
 import type { SyncReport } from '../reports.ts'
@@ -7,6 +7,7 @@ import { FailoverWatch } from './failover-watch.ts'
 import { KnownDifferences } from './known-differences.ts'
 import { OffsetCopier } from './offsets/offset-copier.ts'
 import { SchemaCopier } from './schema-copier.ts'
+import { strandedProblems, strandedRanges } from './stranded.ts'
 import { TaskRunner } from './task-runner.ts'
 import { TopicCopier } from './topic-copier.ts'
 
@@ -17,7 +18,6 @@ export class LinkSync {
   readonly #startMs: number
   readonly #acls: AclCopier
   readonly #offsets: OffsetCopier
-  readonly #watch: FailoverWatch
   readonly #differences: KnownDifferences
   readonly #runners: Readonly<Record<'topics' | 'offsets', TaskRunner> & Record<string, TaskRunner>>
 
@@ -28,13 +28,12 @@ export class LinkSync {
     const topics = new TopicCopier(context)
     this.#acls = new AclCopier(context)
     this.#offsets = new OffsetCopier(context, topics.isRejected)
-    this.#watch = new FailoverWatch(context)
     this.#runners = {
       topics: new TaskRunner(context, link, topics),
       acls: new TaskRunner(context, link, this.#acls),
       schemas: new TaskRunner(context, link, new SchemaCopier(context)),
       offsets: new TaskRunner(context, link, this.#offsets),
-      watch: new TaskRunner(context, link, this.#watch)
+      watch: new TaskRunner(context, link, new FailoverWatch(context))
     }
     this.#differences = new KnownDifferences(context, link, this.#runners)
   }
@@ -56,7 +55,7 @@ export class LinkSync {
       contactAgeMs: contactMs === -Infinity ? undefined : this.#context.clock.monotonicMs() - contactMs,
       ...this.#offsets.report(),
       missingUsers: this.#acls.missingUsers(),
-      problems: [...new Map(problems).values()],
+      problems: [...new Map(problems).values(), ...strandedProblems(this.#link, this.#stranded())],
       differences: this.#differences.list()
     }
   }
@@ -84,11 +83,17 @@ export class LinkSync {
     // their age.
     const { problems, offsetsAgeMs = clock.monotonicMs() - this.#startMs } = this.report()
     metrics.gauge(linkMetrics.problems, labels).set(problems.length)
-    metrics.gauge(linkMetrics.sourceWrites, labels).set(this.#watch.writtenPartitions)
+    metrics.gauge(linkMetrics.sourceWrites, labels).set(this.#stranded().length)
     const link = image.links.get(this.#link)
     if (link === undefined || link.state === 'ended' || link.groups.length === 0)
       metrics.remove(linkMetrics.offsetsAge, labels)
     else metrics.gauge(linkMetrics.offsetsAge, labels).set(offsetsAgeMs / 1000)
+  }
+
+  #stranded(): StrandedRange[] {
+    const { image } = this.#context
+    const link = image.links.get(this.#link)
+    return link === undefined ? [] : strandedRanges(image, link)
   }
 
   stop(): void {

@@ -1,7 +1,7 @@
 import { chunksOf, TopicId, ZERO_TOPIC_ID } from '@gregor/base'
 import { KafkaError, responseText } from '@gregor/client'
 import { ConfigResourceType } from '@gregor/config'
-import { isCopiedConfig, isReadOnly, type Link, type TopicImage } from '@gregor/metadata'
+import { isCopiedConfig, isOrphan, isReadOnly, type Link, type MirrorTransition, type TopicImage } from '@gregor/metadata'
 import { ErrorCode } from '@gregor/protocol'
 import { DescribeConfigsApi, type DescribeConfigsResult } from '@gregor/protocol/messages/describe-configs'
 import type { MetadataResponseTopic } from '@gregor/protocol/messages/metadata'
@@ -45,6 +45,8 @@ export class TopicCopier implements Task {
   readonly #ports: LinkPorts
   /** The outcome of the last attempt to create or update each mirror, by topic name. */
   readonly #problems = new Map<string, Problem & { readonly isRejection?: boolean }>()
+  /** The source's topics that have no mirror, with the reason. */
+  #uncopied: readonly Problem[] = []
   #goneSinceMs = new Map<TopicId, number>()
   #rotation = 0
 
@@ -56,6 +58,13 @@ export class TopicCopier implements Task {
 
   /** Whether this cluster has refused to create or update the topic's mirror. A timeout does not count. */
   isRejected = (topic: string): boolean => this.#problems.get(topic)?.isRejection === true
+
+  differences(link: Link): Problem[] {
+    const recreated = [...mirrorTopics(this.#ports.image, link.name)].flatMap(([topic, { mirror }]) =>
+      mirror.problem?.code === 'source-topic-recreated' ? { ...mirror.problem, topic } : []
+    )
+    return [...recreated, ...this.#uncopied]
+  }
 
   async run(round: Round): Promise<Problem[]> {
     const { link, source, finalTopics } = round
@@ -77,6 +86,9 @@ export class TopicCopier implements Task {
     const known = new Set([...added, ...current].map(({ name }) => name))
     for (const name of this.#problems.keys()) if (!known.has(name)) this.#problems.delete(name)
     await this.#copy(round, [...added, ...this.#dueOf(current)])
+    const failed = added.filter(({ name }) => this.#ports.image.topicByName(name) === undefined)
+    this.#uncopied = [...conflicts, ...failed.flatMap(({ name }) => this.#problems.get(name) ?? [])]
+    await this.#updateOrphans(link, listed)
     return [...conflicts, ...(await this.#stopVanished(round, missing)), ...this.#problems.values()]
   }
 
@@ -204,6 +216,20 @@ export class TopicCopier implements Task {
     return copied.length === Object.keys(configs).length && copied.every(([key, value]) => configs[key] === value)
   }
 
+  /** Notes when a deleted topic's name is taken or freed again. Resumes copying if the same topic was undeleted. */
+  async #updateOrphans({ name: link }: Link, listed: ReadonlyMap<string | null, MetadataResponseTopic>): Promise<void> {
+    const orphans = mirrorTopics(this.#ports.image, link, (mirror) => mirror.state === 'stopped' && isOrphan(mirror))
+    const transitions = [...orphans].flatMap(([name, { mirror }]): MirrorTransition | [] => {
+      const found = listed.get(name)
+      const transition = { topicId: mirror.topicId, from: ['stopped'] } as const
+      if (mirror.hasSourceId && found?.topicId === mirror.topicId) return { ...transition, state: 'copying' }
+      const problem = vanishedProblem(link, name, found === undefined ? 'deleted' : 'recreated')
+      return problem.code === mirror.problem?.code ? [] : { ...transition, state: 'stopped', problem }
+    })
+    if (transitions.length > 0)
+      await locally('update the mirrors of deleted topics', this.#ports.change({ kind: 'move-mirrors', link, transitions }))
+  }
+
   /**
    * Stops the mirrors whose source topics are definitely gone. Returns a problem for each topic that is hidden by ACLs.
    */
@@ -224,7 +250,7 @@ export class TopicCopier implements Task {
       const from = ['copying', 'paused', 'promoting', 'stopped'] as const
       const transitions = [{ topicId, from, state: 'stopped', problem } as const]
       await locally(`stop mirror ${name}`, change({ kind: 'move-mirrors', link: link.name, transitions }))
-      logger.warn({ link: link.name, topic: name, code: problem.code }, problem.message)
+      logger.info({ link: link.name, topic: name, code: problem.code }, problem.message)
     })
     return problems
   }

@@ -44,16 +44,15 @@ export async function askAllBrokers(
 }
 
 export function vanishedProblem(link: string, topic: string, presence: 'deleted' | 'recreated'): LinkProblem {
-  const failover = `\`gregor link failover ${link} ${topic}\``
   return presence === 'deleted'
     ? {
         code: 'source-topic-deleted',
         message: `Topic ${topic} was deleted at the source. Its mirror keeps the records that were copied.`,
-        nextStep: `Run ${failover} to make the mirror an ordinary topic, which you can then use or delete.`
+        nextStep: `Delete the topic here, or make it an ordinary topic with \`gregor link failover ${link} ${topic}\`.`
       }
     : {
         code: 'source-topic-recreated',
-        message: `Topic ${topic} was deleted and created again at the source. Its mirror keeps the records of the old topic.`,
-        nextStep: `To copy the new topic, run ${failover}, save the records that you need, and delete the topic here.`
+        message: `Topic ${topic} was deleted and created again at the source. The new topic is not copied, because the mirror of the old one has its name.`,
+        nextStep: `Save the old records that you need, and run \`gregor topics delete ${topic}\` here. The link then copies the new topic.`
       }
 }

@@ -5,6 +5,7 @@ import { isReadOnly, lossText, secondsText } from './facts.ts'
 const states: Readonly<Record<MirrorRow['state'], readonly [Tone, string]>> = {
   stopped: ['bad', 'Stopped'],
   paused: ['warn', 'Paused'],
+  'source-deleted': ['neutral', 'Deleted at the source'],
   promoting: ['info', 'Being promoted'],
   closing: ['info', 'Becoming writable'],
   copying: ['ok', 'Copying'],

@@ -54,22 +54,18 @@ async function awaitEqualLogs(scene: Scene, operator: Operator): Promise<Pair[]>
   }
   const ownStart = Math.max(0, ...ledger.trims.filter(({ term }) => term < ledger.term).map(({ offset }) => offset))
   for (const deadlineMs = world.nowMs + CATCH_UP_MS; ; await world.sleep(1_000)) {
-    const { problems, recoveryPointSeconds } = (await operator.status()) ?? {}
+    const { problems, mirrors, recoveryPointSeconds } = (await operator.status()) ?? {}
     const isStopped = ledger.term === 0 && ledger.mirrored.has('recreated')
-    const [expected, others] = [true, false].map((wanted) =>
-      problems?.filter(
-        ({ topics, code }) => (topics.join() === 'recreated' && code.startsWith('source-topic-')) === wanted
-      )
-    )
+    const isNamed = mirrors?.some(({ topic, state }) => topic === 'recreated' && state === 'source-deleted')
     const pairs = await Promise.all(sharedPlaces(scene).map(readPair))
     const comparesKeys = !world.counts.has('incident tombstones-missed')
     const complaints = [
       ...pairs.flatMap(
         (pair) => differenceOf(pair, { comparesKeys, ownStart: pair.place.topic === 'trimmed' ? ownStart : 0 }) ?? []
       ),
-      ...(others?.map(({ code, message }) => `the status shows ${code}: ${message}`) ?? ['there is no status']),
-      ...(isStopped && expected?.length === 0 ? ['the status does not name the re-created topic'] : []),
-      ...(!isStopped && (recoveryPointSeconds ?? Infinity) > 3 ? [`the recovery point is ${recoveryPointSeconds}`] : [])
+      ...(problems?.map(({ code, message }) => `the status shows ${code}: ${message}`) ?? ['there is no status']),
+      ...(isStopped && isNamed === false ? ['the status does not name the re-created topic'] : []),
+      ...((recoveryPointSeconds ?? Infinity) > 3 ? [`the recovery point is ${recoveryPointSeconds}`] : [])
     ]
     if (complaints.length === 0) return pairs
     if (world.nowMs > deadlineMs) throw new Violation('K7', `the link has not caught up: ${complaints.join('; ')}`)
