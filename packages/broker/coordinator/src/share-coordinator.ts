@@ -79,15 +79,7 @@ export class ShareCoordinator implements ShareStates {
   }
 
   initialize(key: SharePartitionKey, start: StateStart): Promise<StateOutcome> {
-    const { stateEpoch, startOffset, ticket } = start
-    return this.#submit<StateOutcome>(key, (requestId) => ({
-      type: 'initialize',
-      requestId,
-      key,
-      stateEpoch,
-      startOffset,
-      ticket
-    }))
+    return this.#submit<StateOutcome>(key, (requestId) => ({ ...start, type: 'initialize', requestId, key }))
   }
 
   read(key: SharePartitionKey, leaderEpoch: LeaderEpoch): Promise<SavedState> {

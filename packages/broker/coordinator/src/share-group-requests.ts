@@ -1,5 +1,6 @@
+import { ShareDetail } from '@gregor/protocol'
 import type {
-  AlterShareGroupOffsetsRequest,
+  AlterShareGroupOffsetsRequestInput,
   AlterShareGroupOffsetsResponse
 } from '@gregor/protocol/messages/alter-share-group-offsets'
 import type {
@@ -8,7 +9,7 @@ import type {
 } from '@gregor/protocol/messages/delete-share-group-offsets'
 import type {
   DescribeShareGroupOffsetsRequestGroup,
-  DescribeShareGroupOffsetsResponseGroup
+  DescribeShareGroupOffsetsResponseGroupInput
 } from '@gregor/protocol/messages/describe-share-group-offsets'
 import type { DescribedGroup } from '@gregor/protocol/messages/share-group-describe'
 import type {
@@ -16,11 +17,11 @@ import type {
   ShareGroupHeartbeatResponse
 } from '@gregor/protocol/messages/share-group-heartbeat'
 import type { ClusterView } from './group/cluster-view.ts'
-import type { Assignment } from './group/consumer/assignment.ts'
 import { groupDescribeFailure } from './group/consumer/describe.ts'
 import { heartbeatFailure, type Rejection } from './group/consumer/responses.ts'
 import type { GroupClient } from './group/inputs.ts'
 import { checkGroupId, checkOffsetsGroupId } from './group/request-checks.ts'
+import type { SharePartitions } from './group/share/inputs.ts'
 import { offsetsFailure, SUCCESS } from './group/share/offsets-responses.ts'
 import { describeShareOffsets, type ShareOffsetPorts } from './lag/share-offsets.ts'
 import { type SubmitToGroup, unlessDisabled } from './unless-disabled.ts'
@@ -57,18 +58,19 @@ export class ShareGroupRequests {
 
   /** DescribeShareGroupOffsets (key 90), v0-1, for one group. */
   async describeOffsets(
-    requested: DescribeShareGroupOffsetsRequestGroup
-  ): Promise<DescribeShareGroupOffsetsResponseGroup> {
+    requested: DescribeShareGroupOffsetsRequestGroup,
+    detail: number = ShareDetail.offsets
+  ): Promise<DescribeShareGroupOffsetsResponseGroupInput> {
     const { groupId } = requested
-    const found = await this.submit<Assignment | Rejection>(groupId, checkGroupId(groupId), {
+    const found = await this.submit<SharePartitions | Rejection>(groupId, checkGroupId(groupId), {
       input: (requestId) => ({ type: 'share-partitions', requestId, groupId }),
       failure: (rejected) => rejected
     })
     if ('errorCode' in found) return { groupId, topics: [], ...found }
-    return { groupId, topics: await describeShareOffsets(this.options, requested, found), ...SUCCESS }
+    return { groupId, topics: await describeShareOffsets(this.options, requested, found, detail), ...SUCCESS }
   }
 
-  alterOffsets(request: AlterShareGroupOffsetsRequest): Promise<AlterShareGroupOffsetsResponse> {
+  alterOffsets(request: AlterShareGroupOffsetsRequestInput): Promise<AlterShareGroupOffsetsResponse> {
     return this.submit<AlterShareGroupOffsetsResponse>(request.groupId, checkGroupId(request.groupId), {
       input: (requestId) => ({ type: 'share-alter-offsets', requestId, request }),
       failure: offsetsFailure

@@ -1,7 +1,7 @@
 import { err, ok, type Result } from '@gregor/base'
 import { ConfigResourceType, storedBatchBytesMax, resolveShareGroupConfig } from '@gregor/config'
 import type { SharePartitionKey } from '@gregor/coordinator'
-import { finalizedLevel, type MetadataDelta, shareGroupsAreOff, shareVersion } from '@gregor/metadata'
+import { finalizedLevel, isCopiedQueue, type MetadataDelta, shareGroupsAreOff, shareVersion } from '@gregor/metadata'
 import { ErrorCode, errorInfo } from '@gregor/protocol'
 import type { LedLog } from '@gregor/replication'
 import type { Refusal } from './core/acknowledgements.ts'
@@ -20,6 +20,11 @@ import { WindowMemory } from './window-memory.ts'
 const DEAD_LETTERS_LEVEL = 2
 
 export const refusalWhileOff: Refusal = { errorCode: ErrorCode.UNSUPPORTED_VERSION, errorMessage: shareGroupsAreOff }
+
+const copied: Refusal = {
+  errorCode: ErrorCode.NOT_LEADER_OR_FOLLOWER,
+  errorMessage: "The topic has become a mirror, and a link copies the group's state"
+}
 
 interface Group {
   readonly partitions: Map<string, SharePartition>
@@ -57,6 +62,10 @@ export class SharePartitionManager implements ShareReports {
     return this.#groups.get(key.groupId)?.partitions.get(nameOf(key))
   }
 
+  isCopied({ groupId, topicId }: SharePartitionKey): boolean {
+    return isCopiedQueue(this.ports.metadata.image, groupId, topicId)
+  }
+
   /** Returns the partition's log if this broker is the leader. */
   findLog({ topicId, partition }: SharePartitionKey): Result<LedLog, Refusal> {
     const led = this.#isClosed ? err(ErrorCode.NOT_LEADER_OR_FOLLOWER) : this.ports.replicas.ledLog(topicId, partition)
@@ -68,6 +77,7 @@ export class SharePartitionManager implements ShareReports {
     if (known !== undefined) return ok(known)
     const log = this.findLog(key)
     if (!log.ok) return log
+    if (this.isCopied(key)) return err(copied)
     const { groupId } = key
     const { topic } = log.value
     const group = this.#groups.get(groupId) ?? { partitions: new Map(), rules: undefined }
@@ -104,7 +114,10 @@ export class SharePartitionManager implements ShareReports {
     if (this.#groups.size > 0) this.#reportGrowth(changed)
     if (configs.length === 0 || this.#groups.size + this.sessions.size === 0) return
     if (!this.isOn) return this.#dropAll(refusalWhileOff)
-    for (const group of this.#groups.values()) group.rules = undefined
+    for (const group of this.#groups.values()) {
+      group.rules = undefined
+      for (const partition of group.partitions.values()) if (this.isCopied(partition.key)) partition.close(copied)
+    }
     // Wait until the logs have applied their new configs, so that scheduled records can be copied before a shorter
     // retention time causes them to be deleted.
     this.ports.scheduler.defer(() => {

@@ -5,7 +5,7 @@ import { type AcknowledgementBatch, invalid, readAcknowledgements, type Refusal 
 import type { AcquiredRange } from './core/delivery.ts'
 import { savesDeliveries } from './core/rules.ts'
 import { notHeld } from './core/share-state.ts'
-import { holdUpOf } from './hold-up.ts'
+import { COPIED_QUEUE, holdUpOf } from './hold-up.ts'
 import { type FetchLimits, ShareFetch } from './share-fetch.ts'
 import type { SharePartition } from './share-partition.ts'
 import { refusalWhileOff, type SharePartitionManager } from './share-partition-manager.ts'
@@ -186,13 +186,20 @@ async function fetchAll(
   responses: Responses
 ): Promise<void> {
   let { limits } = request
-  const entries = [...session.partitions.values()].filter((entry) => {
+  const allowed = [...session.partitions.values()].filter((entry) => {
     const refusal = request.refusalOf(entry)
     if (refusal !== undefined) responses.of(entry).fetchRefusal = refusal
     return refusal === undefined
   })
   // If any partition has an error, respond without waiting.
-  if (entries.length < session.partitions.size) limits = { ...limits, deadlineMs: -Infinity }
+  if (allowed.length < session.partitions.size) limits = { ...limits, deadlineMs: -Infinity }
+  const entries = allowed.filter((entry) => {
+    const key = { groupId: session.groupId, topicId: entry.topicId, partition: entry.partition }
+    const isCopied = manager.isCopied(key) && manager.findLog(key).ok
+    if (isCopied) responses.of(entry).holdUp = COPIED_QUEUE
+    return !isCopied
+  })
+  if (entries.length === 0 && allowed.length > 0) return waitOut(manager, { ...request, limits })
   const priority = manager.rulesOf(session.groupId).config['share.topic.priority']
   const { ports, open } = manager
   const { delivered, refused } = await new ShareFetch({

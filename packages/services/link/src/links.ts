@@ -13,6 +13,7 @@ import type { LinkContext, LinkPart, RecordCopier, StateCopier } from './parts.t
 import type { LinkPorts } from './ports.ts'
 import { RecordCopiers } from './records/record-copier.ts'
 import { type PartitionReport, unlessSilent } from './reports.ts'
+import type { SourceCallContext } from './served/source-call.ts'
 import { sourceCalls } from './served/table.ts'
 import type { SourceSettings } from './source.ts'
 import { LinkStateCopier } from './state/state-copier.ts'
@@ -67,7 +68,7 @@ export class Links {
   })
 
   /** The calls that `Links` on other brokers, and in other clusters, make to this one. */
-  readonly calls: readonly NodeCall[]
+  readonly calls: readonly NodeCall<SourceCallContext>[]
 
   constructor(ports: LinkPorts, onStop: () => void = () => {}) {
     this.#context = {

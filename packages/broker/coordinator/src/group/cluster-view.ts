@@ -18,6 +18,8 @@ type GroupOverrides = (groupId: string) => ReadonlyMap<string, string>
 export interface ClusterView {
   readonly topics: TopicsView
   readonly overrides: GroupOverrides
+  /** Whether a link maintains the share group's state in the topic, so that its members get no records from it. */
+  readonly isCopiedQueue: (groupId: string, topicId: string) => boolean
   /** Returns the error message for clients if share groups are disabled, otherwise undefined. */
   readonly whyNoShareGroups: () => string | undefined
   /** Returns the error message for clients if streams groups are disabled, otherwise undefined. */

@@ -1,19 +1,28 @@
-import { ZERO_TOPIC_ID } from '@gregor/base'
-import { ErrorCode, isRedriveGroup } from '@gregor/protocol'
+import { NO_EPOCH, ZERO_TOPIC_ID } from '@gregor/base'
+import { ErrorCode, isRedriveGroup, ShareDetail } from '@gregor/protocol'
 import type {
   DescribeShareGroupOffsetsRequestGroup,
-  DescribeShareGroupOffsetsResponsePartition,
-  DescribeShareGroupOffsetsResponseTopic
+  DescribeShareGroupOffsetsResponsePartitionInput,
+  DescribeShareGroupOffsetsResponseTopicInput
 } from '@gregor/protocol/messages/describe-share-group-offsets'
 import type { TopicsView } from '../group/cluster-view.ts'
-import { type Assignment, assignmentOf, intersect, namedLists, partitionsIn } from '../group/consumer/assignment.ts'
+import {
+  type Assignment,
+  assignmentOf,
+  intersect,
+  namedLists,
+  NO_PARTITIONS,
+  partitionsIn,
+  union
+} from '../group/consumer/assignment.ts'
+import type { SharePartitions } from '../group/share/inputs.ts'
 import { stateKey } from '../group/share/state-calls.ts'
-import type { ShareStates, StateSummary } from '../share/share-states.ts'
+import type { SavedState, ShareStates, StateSummary } from '../share/share-states.ts'
 import { byLeader, type GroupPosition, type LagPorts } from './ports.ts'
 
 export interface ShareOffsetPorts {
   readonly topics: TopicsView
-  readonly states: Pick<ShareStates, 'readSummary'>
+  readonly states: Pick<ShareStates, 'read' | 'readSummary'>
   /** If undefined, the lag is reported as unknown. */
   readonly lag: LagPorts | undefined
 }
@@ -22,25 +31,42 @@ interface Start extends StateSummary {
   readonly topic: string
   readonly topicId: string
   readonly partition: number
+  /** Set if the log may have lost records that the state describes. It is UNKNOWN if the leader did not tell. */
+  readonly keptEnd?: number
 }
 
 const UNKNOWN = -1
 
-/** Builds the topic list for DescribeShareGroupOffsets (key 90). `initialized` lists the partitions that have state. */
+/** Builds the topic list for DescribeShareGroupOffsets (key 90). */
 export async function describeShareOffsets(
   ports: ShareOffsetPorts,
   { groupId, topics: named }: DescribeShareGroupOffsetsRequestGroup,
-  initialized: Assignment
-): Promise<readonly DescribeShareGroupOffsetsResponseTopic[]> {
+  { initialized, added }: SharePartitions,
+  detail: number = ShareDetail.offsets
+): Promise<readonly DescribeShareGroupOffsetsResponseTopicInput[]> {
   const requested = named?.map((topic) => ({
     ...topic,
     topicId: ports.topics.byName(topic.topicName)?.id ?? ZERO_TOPIC_ID
   }))
-  const topics = requested ?? namedLists(ports.topics, initialized)
+  const isDetailed = detail > ShareDetail.offsets
+  const atZero = isDetailed && !isRedriveGroup(groupId) ? added : NO_PARTITIONS
+  const topics = requested ?? namedLists(ports.topics, union(initialized, atZero))
   const read = await readStarts(ports, groupId, intersect(initialized, assignmentOf(topics)))
   const starts = isRedriveGroup(groupId) ? read.map(withEpochOfOffset) : read
   const ends = await askLeaders(ports.lag, 'ends', starts.filter(isCounted))
   const found = new Map(starts.map((start) => [`${start.topic} ${start.partition}`, describe(start, ends.get(start))]))
+  for (const [topicId, partition] of partitionsIn(atZero))
+    found.set(`${ports.topics.nameOf(topicId)} ${partition}`, {
+      ...withoutState(partition),
+      startOffset: 0,
+      revision: 'added'
+    })
+  for (const start of isDetailed ? starts : []) {
+    const name = `${start.topic} ${start.partition}`
+    const key = stateKey(groupId, start.topicId, start.partition)
+    const saved = detail === ShareDetail.state ? await ports.states.read(key, NO_EPOCH) : undefined
+    found.set(name, { ...found.get(name)!, ...detailsOf(start, saved) })
+  }
   return topics.map(({ topicName, topicId, partitions }) => ({
     topicName,
     topicId,
@@ -97,10 +123,27 @@ function mayHaveLostRecords(lag: LagPorts, start: Start): boolean {
  * start offset are complete, so their number is unknown if the log may have lost only some of them.
  */
 function withinLog(start: Start, keptEnd: number | undefined): Start {
-  if (keptEnd === undefined) return { ...start, deliveryCompleteCount: UNKNOWN }
+  if (keptEnd === undefined) return { ...start, keptEnd: UNKNOWN, deliveryCompleteCount: UNKNOWN }
   if (keptEnd >= start.seenEndOffset) return start
-  if (keptEnd <= start.startOffset) return { ...start, startOffset: keptEnd, deliveryCompleteCount: 0 }
-  return start.deliveryCompleteCount === 0 ? start : { ...start, deliveryCompleteCount: UNKNOWN }
+  if (keptEnd <= start.startOffset) return { ...start, keptEnd, startOffset: keptEnd, deliveryCompleteCount: 0 }
+  return { ...start, keptEnd, deliveryCompleteCount: start.deliveryCompleteCount === 0 ? 0 : UNKNOWN }
+}
+
+/** The records that `saved` describes at or after the returned `seenEndOffset` are no longer in the log. */
+function detailsOf(
+  start: Start,
+  saved: SavedState | undefined
+): Partial<DescribeShareGroupOffsetsResponsePartitionInput> {
+  const { revision, keptEnd = Infinity, startOffset, seenEndOffset, errorCode } = start
+  if (revision === '' || errorCode !== ErrorCode.NONE) return {}
+  if (keptEnd === UNKNOWN && seenEndOffset > startOffset) {
+    const errorMessage = 'The leader did not confirm that its log has the records that the group has seen'
+    return { errorCode: ErrorCode.LEADER_NOT_AVAILABLE, errorMessage }
+  }
+  const end = keptEnd === UNKNOWN ? Infinity : keptEnd
+  if (saved === undefined) return { revision, seenEndOffset: Math.min(seenEndOffset, end) }
+  const savedEnd = Math.max(saved.startOffset, (saved.stateBatches.at(-1)?.lastOffset ?? -1) + 1)
+  return { ...saved, revision, startOffset: Math.min(saved.startOffset, end), seenEndOffset: Math.min(savedEnd, end) }
 }
 
 /** No leader ever reads a redrive group, so its client needs the epoch to find out whether the log has lost records. */
@@ -124,14 +167,14 @@ async function askLeaders(
 }
 
 /** The lag is the number of unfinished records between the start offset and the end offset (KIP-1226). */
-function describe(start: Start, end: number | undefined): DescribeShareGroupOffsetsResponsePartition {
+function describe(start: Start, end: number | undefined): DescribeShareGroupOffsetsResponsePartitionInput {
   const { partition, errorCode, errorMessage, startOffset, leaderEpoch, deliveryCompleteCount } = start
   if (errorCode !== ErrorCode.NONE) return { ...withoutState(partition), errorCode, errorMessage }
   const lag = end === undefined ? UNKNOWN : Math.max(0, end - startOffset - deliveryCompleteCount)
   return { ...withoutState(partition), startOffset, leaderEpoch, lag }
 }
 
-const withoutState = (partitionIndex: number): DescribeShareGroupOffsetsResponsePartition => ({
+const withoutState = (partitionIndex: number): DescribeShareGroupOffsetsResponsePartitionInput => ({
   partitionIndex,
   startOffset: UNKNOWN,
   leaderEpoch: 0,

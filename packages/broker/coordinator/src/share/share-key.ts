@@ -9,6 +9,6 @@ export const isShareKeyName = (name: string): boolean => /.:[\w-]{22}:\d{1,10}$/
 
 /** The result of a call when there is no state to return. */
 export function withoutState(errorCode: number, errorMessage: string | null = null): SavedState & StateSummary {
-  const unknown = { leaderEpoch: -1, startOffset: -1, deliveryCompleteCount: -1, seenEndOffset: -1 }
+  const unknown = { leaderEpoch: -1, startOffset: -1, deliveryCompleteCount: -1, seenEndOffset: -1, revision: '' }
   return { errorCode, errorMessage, stateEpoch: 0, ...unknown, stateBatches: [], logEpochs: [], notes: [] }
 }

@@ -57,7 +57,10 @@ export interface Ticket {
   readonly sequence: number
 }
 
-export interface StateStart extends Pick<StateSummary, 'stateEpoch' | 'startOffset'> {
+/** What a group has done with the records at and after its start offset. */
+export type DeliveryProgress = Pick<SavedState, 'stateBatches' | 'notes'>
+
+export interface StateStart extends Pick<StateSummary, 'stateEpoch' | 'startOffset'>, Partial<DeliveryProgress> {
   readonly ticket: Ticket
 }
 
@@ -79,6 +82,8 @@ export interface StateSummary extends StateOutcome {
   readonly logEpochs: readonly LogEpoch[]
   /** The offset after the last record that the group has seen. -1 if the coordinator is an older broker. */
   readonly seenEndOffset: number
+  /** Changes whenever the state does. Empty if the coordinator is an older broker. */
+  readonly revision: string
 }
 
 export interface SavedState extends StateOutcome, Pick<StateSummary, 'stateEpoch' | 'startOffset' | 'logEpochs'> {
@@ -94,7 +99,7 @@ export interface SavedState extends StateOutcome, Pick<StateSummary, 'stateEpoch
  */
 export const REPLACES_STATE = -2
 
-export interface StateChange extends Omit<StateSummary, keyof StateOutcome | 'seenEndOffset'> {
+export interface StateChange extends Omit<StateSummary, keyof StateOutcome | 'seenEndOffset' | 'revision'> {
   /** The batches may be in any order. Where they overlap, the more advanced state wins. */
   readonly stateBatches: readonly StateBatch[]
   /** The notes that have changed. */
@@ -109,7 +114,7 @@ export interface StateChange extends Omit<StateSummary, keyof StateOutcome | 'se
 export interface ShareStates {
   /** Replaces the state. Leaders that have an older state epoch are fenced. */
   initialize(key: SharePartitionKey, start: StateStart): Promise<StateOutcome>
-  /** Fences leaders with an older epoch. */
+  /** Fences leaders with an older epoch. With `NO_EPOCH`, it returns the committed state and changes nothing. */
   read(key: SharePartitionKey, leaderEpoch: LeaderEpoch): Promise<SavedState>
   write(key: SharePartitionKey, change: StateChange): Promise<StateOutcome>
   readSummary(key: SharePartitionKey): Promise<StateSummary>

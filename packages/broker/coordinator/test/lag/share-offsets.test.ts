@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals'
-import { ErrorCode } from '@gregor/protocol'
+import { ErrorCode, ShareDetail } from '@gregor/protocol'
 import type { LagPorts } from '../../src/lag/ports.ts'
 import { describeShareOffsets, type ShareOffsetPorts, sharePositions } from '../../src/lag/share-offsets.ts'
 import { withoutState } from '../../src/share/share-key.ts'
@@ -19,8 +19,10 @@ const ports: ShareOffsetPorts = {
         startOffset: partition === 0 ? 7 : -1,
         deliveryCompleteCount: 0,
         logEpochs: [],
-        seenEndOffset: -1
-      })
+        seenEndOffset: -1,
+        revision: ''
+      }),
+    read: () => Promise.resolve(withoutState(0))
   }
 }
 
@@ -53,8 +55,38 @@ test.each([
     states: { readSummary: () => Promise.resolve({ ...withoutState(0), ...state, deliveryCompleteCount: done }) }
   } as unknown as ShareOffsetPorts
   const initialized = new Map([[topicId, [0]]])
-  const [topic] = await describeShareOffsets(afterElection, { groupId: 'mail', topics: null }, initialized)
+  const [topic] = await describeShareOffsets(
+    afterElection,
+    { groupId: 'mail', topics: null },
+    { initialized, added: new Map() }
+  )
   expect(topic!.partitions).toMatchObject([{ startOffset: start, lag }])
   const [position] = await sharePositions(afterElection, 'mail', initialized)
   expect(position!.offset === undefined ? -1 : 20 - position!.offset - position!.doneCount!).toBe(lag)
+})
+
+test.each([
+  ['has lost nothing', 15, { errorCode: 0, startOffset: 10, seenEndOffset: 15 }],
+  ['has lost the last finished records', 12, { errorCode: 0, startOffset: 10, seenEndOffset: 12 }],
+  ['has lost records before the start offset', 4, { errorCode: 0, startOffset: 4, seenEndOffset: 4 }],
+  ['cannot be checked', undefined, { errorCode: ErrorCode.LEADER_NOT_AVAILABLE, stateBatches: undefined }]
+])('a link learns how much of a state still holds, if the log %s', async (_, keptEnd, expected) => {
+  const stateBatches = [{ firstOffset: 11, lastOffset: 14, deliveryState: 2, deliveryCount: 1 }]
+  const state = { ...withoutState(0), leaderEpoch: 1, startOffset: 10, seenEndOffset: 15, revision: 'a', stateBatches }
+  const afterElection = {
+    topics: { ...ports.topics, byName: () => ({ id: topicId, partitionCount: 2 }) },
+    lag: { leaderOf: () => 1, leaderEpochOf: () => 2, ends: async () => [20], keptEnds: async () => [keptEnd] },
+    states: { readSummary: async () => ({ ...state, stateBatches: undefined }), read: async () => state }
+  } as unknown as ShareOffsetPorts
+  const partitions = { initialized: new Map([[topicId, [0]]]), added: new Map([[topicId, [1]]]) }
+  const [topic] = await describeShareOffsets(
+    afterElection,
+    { groupId: 'g', topics: null },
+    partitions,
+    ShareDetail.state
+  )
+  expect(topic!.partitions.map((found) => ({ stateBatches: undefined, ...found }))).toMatchObject([
+    { stateBatches, ...expected },
+    { partitionIndex: 1, startOffset: 0 }
+  ])
 })

@@ -1,4 +1,4 @@
-import { LeaderEpoch } from '@gregor/base'
+import { LeaderEpoch, NO_EPOCH } from '@gregor/base'
 import { ErrorCode } from '@gregor/protocol'
 import { describe, expect, test } from '@jest/globals'
 import { shareStateCodec } from '../../src/share/coordinator/record-codec.ts'
@@ -36,6 +36,18 @@ describe('initializing a state', () => {
     expect(await story.read(3)).toMatchObject({ stateEpoch: 2, startOffset: 7, stateBatches: [] })
   })
 
+  test('can start from a copied state, whose epoch lets a leader notice a truncation', async () => {
+    const story = await ShareStateStory.leading()
+    const stateBatches = [batch(0, 0, 0, 2), batch(1, 30, 2)]
+    const start = { stateEpoch: 1, startOffset: 0, ticket: ticketOf() }
+    const invalid = await story.coordinator.initialize(key, { ...start, stateBatches: [batch(3, 2, 2)] })
+    expect(invalid.errorCode).toBe(ErrorCode.INVALID_REQUEST)
+    await story.answer(story.coordinator.initialize(key, { ...start, stateBatches }))
+    await story.failOver()
+    expect(await story.coordinator.readSummary(key)).toMatchObject({ deliveryCompleteCount: 30, seenEndOffset: 31 })
+    expect(await story.read()).toMatchObject({ stateBatches, logEpochs: [{ epoch: 5, startOffset: 0 }] })
+  })
+
   test('preserves progress on a retry, and rejects an older epoch', async () => {
     const story = await ShareStateStory.inUse()
     await story.write({ startOffset: 50 })
@@ -53,6 +65,16 @@ describe('initializing a state', () => {
     story.log.refuse(ErrorCode.NOT_ENOUGH_REPLICAS)
     for (const { errorCode } of await Promise.all(attempts)) expect(errorCode).toBe(ErrorCode.COORDINATOR_NOT_AVAILABLE)
   })
+})
+
+test('a read without an epoch changes nothing, and a failed attempt changes the revision', async () => {
+  const story = await ShareStateStory.inUse()
+  await story.write({ stateBatches: [batch(0, 0, 0, 1)] })
+  const before = await story.coordinator.readSummary(key)
+  expect(await story.coordinator.read(key, NO_EPOCH)).toMatchObject({ errorCode: 0, stateBatches: [batch(0, 0, 0, 1)] })
+  expect(await story.coordinator.readSummary(key)).toEqual(before)
+  await story.write({ stateBatches: [batch(0, 0, 0, 2)] })
+  expect((await story.coordinator.readSummary(key)).revision).not.toBe(before.revision)
 })
 
 test('replacing the state can move the start offset backwards, and the change survives a failover', async () => {

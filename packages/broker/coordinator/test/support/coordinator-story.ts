@@ -42,6 +42,7 @@ export class CoordinatorStory {
       cluster: {
         topics: this.topics,
         overrides: () => new Map(),
+        isCopiedQueue: () => false,
         whyNoShareGroups: () => this.whyNoShareGroups,
         whyNoStreamsGroups: () => this.whyNoStreamsGroups
       },

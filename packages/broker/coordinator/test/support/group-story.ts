@@ -100,6 +100,7 @@ export class GroupStory {
       cluster: {
         topics,
         overrides: (groupId) => (groupId === 'g' ? this.overrides : new Map()),
+        isCopiedQueue: () => false,
         whyNoShareGroups: () => this.whyNoShareGroups,
         whyNoStreamsGroups: () => undefined
       }

@@ -8,7 +8,7 @@ import type {
   Ticket
 } from '../../src/share/share-states.ts'
 
-type State = Omit<StateSummary, keyof StateOutcome | 'logEpochs' | 'seenEndOffset'>
+type State = Omit<StateSummary, keyof StateOutcome | 'logEpochs' | 'seenEndOffset' | 'revision'>
 
 const done: StateOutcome = { errorCode: ErrorCode.NONE, errorMessage: null }
 const noState: State = { stateEpoch: 0, leaderEpoch: -1, startOffset: -1, deliveryCompleteCount: -1 }
@@ -22,7 +22,8 @@ export class MemoryShareStates implements ShareStates {
   /** Returns the error outcome for a call that should fail, or undefined otherwise. */
   refuse: (key: SharePartitionKey) => StateOutcome | undefined = () => undefined
 
-  async initialize(key: SharePartitionKey, { ticket, ...start }: StateStart): Promise<StateOutcome> {
+  async initialize(key: SharePartitionKey, { ticket, stateEpoch, startOffset }: StateStart): Promise<StateOutcome> {
+    const start = { stateEpoch, startOffset }
     this.tickets.push(ticket)
     const isFenced = (this.states.get(nameOf(key))?.stateEpoch ?? 0) > start.stateEpoch
     if (isFenced) return { errorCode: ErrorCode.FENCED_STATE_EPOCH, errorMessage: null }
@@ -37,6 +38,7 @@ export class MemoryShareStates implements ShareStates {
       ...(this.states.get(nameOf(key)) ?? noState),
       logEpochs: [],
       seenEndOffset: -1,
+      revision: '',
       ...(this.refuse(key) ?? done)
     }
   }

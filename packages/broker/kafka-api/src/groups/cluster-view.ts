@@ -4,6 +4,7 @@ import type { ClusterView, TopicView } from '@gregor/coordinator'
 import {
   finalizedLevel,
   holdsSecrets,
+  isCopiedQueue,
   type MetadataImage,
   shareGroupsAreOff,
   shareVersion,
@@ -25,6 +26,7 @@ export function clusterView(image: MetadataImage): ClusterView {
       }
     },
     overrides: (groupId) => image.configOverrides(ConfigResourceType.group, groupId),
+    isCopiedQueue: (groupId, topicId) => isCopiedQueue(image, groupId, TopicId(topicId)),
     whyNoShareGroups: () => (finalizedLevel(image, shareVersion) === 0 ? shareGroupsAreOff : undefined),
     whyNoStreamsGroups: () => (finalizedLevel(image, streamsVersion) === 0 ? streamsGroupsAreOff : undefined)
   }

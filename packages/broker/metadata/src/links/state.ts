@@ -29,6 +29,17 @@ export function forwardingOf(image: MetadataImage, topicId: TopicId): Mirror | u
   return image.links.get(mirror.link)?.forwardsWrites === true ? mirror : undefined
 }
 
+/**
+ * Whether a link maintains a share group's state in a topic. The group then gets no records from the topic, because its
+ * workers would repeat the source's work, and the link would overwrite their acknowledgements.
+ */
+export function isCopiedQueue(image: MetadataImage, group: string, topicId: TopicId): boolean {
+  const mirror = image.mirrors.get(topicId)
+  if (!isReadOnly(mirror)) return false
+  const { groups = [], copiedShareGroups = [], configuredGroups = [] } = image.links.get(mirror.link) ?? {}
+  return groups.length > 0 && (copiedShareGroups.includes(group) || configuredGroups.includes(group))
+}
+
 /** Returns the `aclText` of each ACL that the link created. */
 export const ownedAclsOf = (image: MetadataImage, link: string): string[] =>
   [...image.acls.keys()].filter((text) => image.aclOwners.get(text) === link)

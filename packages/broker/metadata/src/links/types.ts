@@ -30,11 +30,10 @@ export interface Link {
   readonly forwardsWrites: boolean
   /** The throughput limit per broker. */
   readonly bytesPerSecond?: number | undefined
-  /**
-   * The share groups whose start offsets the link may set. A group is removed from this list once it has had members in
-   * this cluster.
-   */
+  /** The source's share groups whose state the link copies. See `isCopiedQueue`. */
   readonly copiedShareGroups?: readonly string[] | undefined
+  /** The groups whose configs the link has copied, and removes when the source does. */
+  readonly configuredGroups?: readonly string[] | undefined
   /** The topics for which a promotion has added a `fenceAcl` at the source. The link does not copy these ACLs. */
   readonly fencedTopics?: readonly string[] | undefined
   /** What each task that copies state found when it last reached the source. A task that never did has no entry. */

@@ -1,5 +1,5 @@
 import { err, ok, type Result } from '@gregor/base'
-import type { TopicImage } from '@gregor/metadata'
+import { forwardingOf, isReadOnly, type TopicImage } from '@gregor/metadata'
 import { errorInfo } from '@gregor/protocol'
 import type { Refusal } from '../core/acknowledgements.ts'
 import type { SharePorts } from '../ports.ts'
@@ -41,6 +41,8 @@ export async function findTarget(
   }
   const topic = metadata.image.topicByName(name)
   if (topic === undefined) return err({ problem: `${name} is being created`, isTransient: true })
+  if (isReadOnly(metadata.image.mirrors.get(topic.id)) && forwardingOf(metadata.image, topic.id) === undefined)
+    return err({ problem: `${name} is a read-only mirror. Promote it or fail it over`, isTransient: true })
   if (deadLetterTopics.configOf(name)['errors.deadletterqueue.group.enable']) return ok(topic)
   return lasting(`${name} does not accept dead letters. Set its config errors.deadletterqueue.group.enable=true`)
 }

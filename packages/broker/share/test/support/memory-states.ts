@@ -86,7 +86,12 @@ export class MemoryStates implements Pick<ShareStates, 'read' | 'readSummary' | 
   readSummary(key: SharePartitionKey): Promise<StateSummary> {
     const none = { stateEpoch: 0, leaderEpoch: -1, startOffset: -1, deliveryCompleteCount: -1, logEpochs: [] }
     const errorCode = this.isAway ? ErrorCode.COORDINATOR_NOT_AVAILABLE : ErrorCode.NONE
-    return Promise.resolve({ ...(this.#states.get(nameOf(key)) ?? none), seenEndOffset: -1, ...outcome(errorCode) })
+    return Promise.resolve({
+      ...(this.#states.get(nameOf(key)) ?? none),
+      seenEndOffset: -1,
+      revision: '',
+      ...outcome(errorCode)
+    })
   }
 
   async write(key: SharePartitionKey, change: StateChange): Promise<StateOutcome> {

@@ -250,6 +250,8 @@ function linkFor(
     schemas,
     keepsRecords: active?.keepsRecords ?? false,
     forwardsWrites: active?.forwardsWrites ?? false,
+    copiedShareGroups: active?.copiedShareGroups,
+    configuredGroups: active?.configuredGroups,
     fencedTopics: known?.fencedTopics?.filter((topic) => !names.includes(topic))
   }
 }

@@ -1,5 +1,7 @@
 import type { NodeCall } from '@gregor/runtime/calls'
 import type { LinkContext } from '../parts.ts'
+import { configuredGroups } from './configured-groups.ts'
+import type { SourceCallContext } from './source-call.ts'
 
 /** The calls that this cluster answers as the source of another cluster's link. */
-export const sourceCalls = (_context: LinkContext): NodeCall[] => []
+export const sourceCalls = (context: LinkContext): NodeCall<SourceCallContext>[] => [configuredGroups(context.image)]

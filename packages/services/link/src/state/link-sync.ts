@@ -5,6 +5,7 @@ import type { SyncReport } from '../reports.ts'
 import { AclCopier } from './acl-copier.ts'
 import { FailoverWatch } from './failover-watch.ts'
 import { KnownDifferences } from './known-differences.ts'
+import { GroupConfigCopier } from './group-config-copier.ts'
 import { OffsetCopier } from './offsets/offset-copier.ts'
 import { SchemaCopier } from './schema-copier.ts'
 import { strandedProblems, strandedRanges } from './stranded.ts'
@@ -32,6 +33,7 @@ export class LinkSync {
       topics: new TaskRunner(context, link, topics),
       acls: new TaskRunner(context, link, this.#acls),
       schemas: new TaskRunner(context, link, new SchemaCopier(context)),
+      groupConfigs: new TaskRunner(context, link, new GroupConfigCopier(context)),
       offsets: new TaskRunner(context, link, this.#offsets),
       watch: new TaskRunner(context, link, new FailoverWatch(context))
     }

@@ -10,21 +10,56 @@ export interface AlterShareGroupOffsetsRequest {
   readonly topics: readonly AlterShareGroupOffsetsRequestTopic[]
 }
 
-export type AlterShareGroupOffsetsRequestInput = AlterShareGroupOffsetsRequest
+export interface AlterShareGroupOffsetsRequestInput {
+  readonly groupId: string
+  readonly topics: readonly AlterShareGroupOffsetsRequestTopicInput[]
+}
 
 export interface AlterShareGroupOffsetsRequestTopic {
   readonly topicName: string
   readonly partitions: readonly AlterShareGroupOffsetsRequestPartition[]
 }
 
-export type AlterShareGroupOffsetsRequestTopicInput = AlterShareGroupOffsetsRequestTopic
+export interface AlterShareGroupOffsetsRequestTopicInput {
+  readonly topicName: string
+  readonly partitions: readonly AlterShareGroupOffsetsRequestPartitionInput[]
+}
 
 export interface AlterShareGroupOffsetsRequestPartition {
   readonly partitionIndex: number
   readonly startOffset: number
+  /** tag 10001 */
+  readonly notes: readonly RecordNote[]
+  /** tag 10005 */
+  readonly stateBatches: readonly StateBatch[]
 }
 
-export type AlterShareGroupOffsetsRequestPartitionInput = AlterShareGroupOffsetsRequestPartition
+export interface AlterShareGroupOffsetsRequestPartitionInput {
+  readonly partitionIndex: number
+  readonly startOffset: number
+  readonly notes?: readonly RecordNoteInput[] | undefined
+  readonly stateBatches?: readonly StateBatchInput[] | undefined
+}
+
+export interface RecordNote {
+  readonly offset: number
+  readonly revision: number
+  readonly failedAttempt: number
+  readonly errorText: string
+  readonly cause: string
+  readonly undeliveredAttempt: number
+}
+
+export type RecordNoteInput = RecordNote
+
+export interface StateBatch {
+  readonly firstOffset: number
+  readonly lastOffset: number
+  readonly deliveryState: number
+  readonly deliveryCount: number
+}
+
+export type StateBatchInput = StateBatch
 
 export interface AlterShareGroupOffsetsResponse {
   readonly throttleTimeMs: number
@@ -100,18 +135,105 @@ export function encodeAlterShareGroupOffsetsRequestTopic(writer: Writer, message
   writer.uvarint(0)
 }
 
-export function decodeAlterShareGroupOffsetsRequestPartition(reader: Reader, _version: number): AlterShareGroupOffsetsRequestPartition {
+export function decodeAlterShareGroupOffsetsRequestPartition(reader: Reader, version: number): AlterShareGroupOffsetsRequestPartition {
   const partitionIndex = reader.int32()
   const startOffset = reader.int64()
-  reader.skipTaggedFields()
-  return { partitionIndex, startOffset }
+  let notes: RecordNote[] = []
+  let stateBatches: StateBatch[] = []
+  for (let left = reader.taggedFieldCount(), tag = -1; left > 0; left--) {
+    tag = reader.tag(tag)
+    const end = reader.taggedFieldEnd()
+    switch (tag) {
+      case 10001: {
+        notes = []
+        for (let left = reader.compactArrayCount(23); left > 0; left--) notes.push(decodeRecordNote(reader, version))
+        reader.finishTaggedField(end)
+        break
+      }
+      case 10005: {
+        stateBatches = []
+        for (let left = reader.compactArrayCount(20); left > 0; left--) stateBatches.push(decodeStateBatch(reader, version))
+        reader.finishTaggedField(end)
+        break
+      }
+      default:
+        reader.skipTaggedField(end)
+    }
+  }
+  return { partitionIndex, startOffset, notes, stateBatches }
 }
 
-export function encodeAlterShareGroupOffsetsRequestPartition(writer: Writer, message: AlterShareGroupOffsetsRequestPartitionInput, _version: number): void {
+export function encodeAlterShareGroupOffsetsRequestPartition(writer: Writer, message: AlterShareGroupOffsetsRequestPartitionInput, version: number): void {
   const partitionIndex = message.partitionIndex
   writer.int32(partitionIndex)
   const startOffset = message.startOffset
   writer.int64(startOffset)
+  const notes = message.notes ?? []
+  const stateBatches = message.stateBatches ?? []
+  {
+    const hasNotes = notes.length !== 0
+    const hasStateBatches = stateBatches.length !== 0
+    writer.uvarint((hasNotes ? 1 : 0) + (hasStateBatches ? 1 : 0))
+    if (hasNotes) {
+      const start = writer.beginTaggedField(10001)
+      writer.compactArrayCount(notes.length)
+      for (const element of notes) encodeRecordNote(writer, element, version)
+      writer.finishTaggedField(start)
+    }
+    if (hasStateBatches) {
+      const start = writer.beginTaggedField(10005)
+      writer.compactArrayCount(stateBatches.length)
+      for (const element of stateBatches) encodeStateBatch(writer, element, version)
+      writer.finishTaggedField(start)
+    }
+  }
+}
+
+export function decodeRecordNote(reader: Reader, _version: number): RecordNote {
+  const offset = reader.int64()
+  const revision = reader.int64()
+  const failedAttempt = reader.int16()
+  const errorText = reader.compactString()
+  const cause = reader.compactString()
+  const undeliveredAttempt = reader.int16()
+  reader.skipTaggedFields()
+  return { offset, revision, failedAttempt, errorText, cause, undeliveredAttempt }
+}
+
+export function encodeRecordNote(writer: Writer, message: RecordNoteInput, _version: number): void {
+  const offset = message.offset
+  writer.int64(offset)
+  const revision = message.revision
+  writer.int64(revision)
+  const failedAttempt = message.failedAttempt
+  writer.int16(failedAttempt)
+  const errorText = message.errorText
+  writer.compactString(errorText)
+  const cause = message.cause
+  writer.compactString(cause)
+  const undeliveredAttempt = message.undeliveredAttempt
+  writer.int16(undeliveredAttempt)
+  writer.uvarint(0)
+}
+
+export function decodeStateBatch(reader: Reader, _version: number): StateBatch {
+  const firstOffset = reader.int64()
+  const lastOffset = reader.int64()
+  const deliveryState = reader.int8()
+  const deliveryCount = reader.int16()
+  reader.skipTaggedFields()
+  return { firstOffset, lastOffset, deliveryState, deliveryCount }
+}
+
+export function encodeStateBatch(writer: Writer, message: StateBatchInput, _version: number): void {
+  const firstOffset = message.firstOffset
+  writer.int64(firstOffset)
+  const lastOffset = message.lastOffset
+  writer.int64(lastOffset)
+  const deliveryState = message.deliveryState
+  writer.int8(deliveryState)
+  const deliveryCount = message.deliveryCount
+  writer.int16(deliveryCount)
   writer.uvarint(0)
 }
 

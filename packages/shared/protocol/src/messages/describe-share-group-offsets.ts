@@ -7,9 +7,14 @@ import type { Writer } from '../wire/writer.ts'
 
 export interface DescribeShareGroupOffsetsRequest {
   readonly groups: readonly DescribeShareGroupOffsetsRequestGroup[]
+  /** tag 10006 */
+  readonly detail: number
 }
 
-export type DescribeShareGroupOffsetsRequestInput = DescribeShareGroupOffsetsRequest
+export interface DescribeShareGroupOffsetsRequestInput {
+  readonly groups: readonly DescribeShareGroupOffsetsRequestGroupInput[]
+  readonly detail?: number | undefined
+}
 
 export interface DescribeShareGroupOffsetsRequestGroup {
   readonly groupId: string
@@ -69,6 +74,14 @@ export interface DescribeShareGroupOffsetsResponsePartition {
   readonly lag: number
   readonly errorCode: number
   readonly errorMessage: string | null
+  /** tag 10001 */
+  readonly notes: readonly RecordNote[]
+  /** tag 10003 */
+  readonly seenEndOffset: number
+  /** tag 10004 */
+  readonly revision: string
+  /** tag 10005 */
+  readonly stateBatches: readonly StateBatch[]
 }
 
 export interface DescribeShareGroupOffsetsResponsePartitionInput {
@@ -78,14 +91,51 @@ export interface DescribeShareGroupOffsetsResponsePartitionInput {
   readonly lag?: number | undefined
   readonly errorCode: number
   readonly errorMessage?: string | null | undefined
+  readonly notes?: readonly RecordNoteInput[] | undefined
+  readonly seenEndOffset?: number | undefined
+  readonly revision?: string | undefined
+  readonly stateBatches?: readonly StateBatchInput[] | undefined
 }
+
+export interface RecordNote {
+  readonly offset: number
+  readonly revision: number
+  readonly failedAttempt: number
+  readonly errorText: string
+  readonly cause: string
+  readonly undeliveredAttempt: number
+}
+
+export type RecordNoteInput = RecordNote
+
+export interface StateBatch {
+  readonly firstOffset: number
+  readonly lastOffset: number
+  readonly deliveryState: number
+  readonly deliveryCount: number
+}
+
+export type StateBatchInput = StateBatch
 
 export function decodeDescribeShareGroupOffsetsRequest(reader: Reader, version: number): DescribeShareGroupOffsetsRequest {
   checkVersion('DescribeShareGroupOffsetsRequest', version, 0, 1)
   const groups: DescribeShareGroupOffsetsRequestGroup[] = []
   for (let left = reader.compactArrayCount(3); left > 0; left--) groups.push(decodeDescribeShareGroupOffsetsRequestGroup(reader, version))
-  reader.skipTaggedFields()
-  return { groups }
+  let detail: number = 0
+  for (let left = reader.taggedFieldCount(), tag = -1; left > 0; left--) {
+    tag = reader.tag(tag)
+    const end = reader.taggedFieldEnd()
+    switch (tag) {
+      case 10006: {
+        detail = reader.int8()
+        reader.finishTaggedField(end)
+        break
+      }
+      default:
+        reader.skipTaggedField(end)
+    }
+  }
+  return { groups, detail }
 }
 
 export function encodeDescribeShareGroupOffsetsRequest(writer: Writer, message: DescribeShareGroupOffsetsRequestInput, version: number): void {
@@ -93,7 +143,16 @@ export function encodeDescribeShareGroupOffsetsRequest(writer: Writer, message: 
   const groups = message.groups
   writer.compactArrayCount(groups.length)
   for (const element of groups) encodeDescribeShareGroupOffsetsRequestGroup(writer, element, version)
-  writer.uvarint(0)
+  const detail = message.detail ?? 0
+  {
+    const hasDetail = detail !== 0
+    writer.uvarint((hasDetail ? 1 : 0))
+    if (hasDetail) {
+      const start = writer.beginTaggedField(10006)
+      writer.int8(detail)
+      writer.finishTaggedField(start)
+    }
+  }
 }
 
 export function decodeDescribeShareGroupOffsetsRequestGroup(reader: Reader, version: number): DescribeShareGroupOffsetsRequestGroup {
@@ -206,8 +265,41 @@ export function decodeDescribeShareGroupOffsetsResponsePartition(reader: Reader,
   const lag: number = version >= 1 ? reader.int64() : -1
   const errorCode = reader.int16()
   const errorMessage = reader.compactNullableString()
-  reader.skipTaggedFields()
-  return { partitionIndex, startOffset, leaderEpoch, lag, errorCode, errorMessage }
+  let notes: RecordNote[] = []
+  let seenEndOffset: number = -1
+  let revision: string = ''
+  let stateBatches: StateBatch[] = []
+  for (let left = reader.taggedFieldCount(), tag = -1; left > 0; left--) {
+    tag = reader.tag(tag)
+    const end = reader.taggedFieldEnd()
+    switch (tag) {
+      case 10001: {
+        notes = []
+        for (let left = reader.compactArrayCount(23); left > 0; left--) notes.push(decodeRecordNote(reader, version))
+        reader.finishTaggedField(end)
+        break
+      }
+      case 10003: {
+        seenEndOffset = reader.int64()
+        reader.finishTaggedField(end)
+        break
+      }
+      case 10004: {
+        revision = reader.compactString()
+        reader.finishTaggedField(end)
+        break
+      }
+      case 10005: {
+        stateBatches = []
+        for (let left = reader.compactArrayCount(20); left > 0; left--) stateBatches.push(decodeStateBatch(reader, version))
+        reader.finishTaggedField(end)
+        break
+      }
+      default:
+        reader.skipTaggedField(end)
+    }
+  }
+  return { partitionIndex, startOffset, leaderEpoch, lag, errorCode, errorMessage, notes, seenEndOffset, revision, stateBatches }
 }
 
 export function encodeDescribeShareGroupOffsetsResponsePartition(writer: Writer, message: DescribeShareGroupOffsetsResponsePartitionInput, version: number): void {
@@ -225,6 +317,86 @@ export function encodeDescribeShareGroupOffsetsResponsePartition(writer: Writer,
   writer.int16(errorCode)
   const errorMessage = message.errorMessage ?? null
   writer.compactNullableString(errorMessage)
+  const notes = message.notes ?? []
+  const seenEndOffset = message.seenEndOffset ?? -1
+  const revision = message.revision ?? ''
+  const stateBatches = message.stateBatches ?? []
+  {
+    const hasNotes = notes.length !== 0
+    const hasSeenEndOffset = seenEndOffset !== -1
+    const hasRevision = revision !== ''
+    const hasStateBatches = stateBatches.length !== 0
+    writer.uvarint((hasNotes ? 1 : 0) + (hasSeenEndOffset ? 1 : 0) + (hasRevision ? 1 : 0) + (hasStateBatches ? 1 : 0))
+    if (hasNotes) {
+      const start = writer.beginTaggedField(10001)
+      writer.compactArrayCount(notes.length)
+      for (const element of notes) encodeRecordNote(writer, element, version)
+      writer.finishTaggedField(start)
+    }
+    if (hasSeenEndOffset) {
+      const start = writer.beginTaggedField(10003)
+      writer.int64(seenEndOffset)
+      writer.finishTaggedField(start)
+    }
+    if (hasRevision) {
+      const start = writer.beginTaggedField(10004)
+      writer.compactString(revision)
+      writer.finishTaggedField(start)
+    }
+    if (hasStateBatches) {
+      const start = writer.beginTaggedField(10005)
+      writer.compactArrayCount(stateBatches.length)
+      for (const element of stateBatches) encodeStateBatch(writer, element, version)
+      writer.finishTaggedField(start)
+    }
+  }
+}
+
+export function decodeRecordNote(reader: Reader, _version: number): RecordNote {
+  const offset = reader.int64()
+  const revision = reader.int64()
+  const failedAttempt = reader.int16()
+  const errorText = reader.compactString()
+  const cause = reader.compactString()
+  const undeliveredAttempt = reader.int16()
+  reader.skipTaggedFields()
+  return { offset, revision, failedAttempt, errorText, cause, undeliveredAttempt }
+}
+
+export function encodeRecordNote(writer: Writer, message: RecordNoteInput, _version: number): void {
+  const offset = message.offset
+  writer.int64(offset)
+  const revision = message.revision
+  writer.int64(revision)
+  const failedAttempt = message.failedAttempt
+  writer.int16(failedAttempt)
+  const errorText = message.errorText
+  writer.compactString(errorText)
+  const cause = message.cause
+  writer.compactString(cause)
+  const undeliveredAttempt = message.undeliveredAttempt
+  writer.int16(undeliveredAttempt)
+  writer.uvarint(0)
+}
+
+export function decodeStateBatch(reader: Reader, _version: number): StateBatch {
+  const firstOffset = reader.int64()
+  const lastOffset = reader.int64()
+  const deliveryState = reader.int8()
+  const deliveryCount = reader.int16()
+  reader.skipTaggedFields()
+  return { firstOffset, lastOffset, deliveryState, deliveryCount }
+}
+
+export function encodeStateBatch(writer: Writer, message: StateBatchInput, _version: number): void {
+  const firstOffset = message.firstOffset
+  writer.int64(firstOffset)
+  const lastOffset = message.lastOffset
+  writer.int64(lastOffset)
+  const deliveryState = message.deliveryState
+  writer.int8(deliveryState)
+  const deliveryCount = message.deliveryCount
+  writer.int16(deliveryCount)
   writer.uvarint(0)
 }
 

@@ -29,16 +29,33 @@ export interface PartitionData {
   readonly partition: number
   readonly stateEpoch: number
   readonly startOffset: number
+  /** tag 10001 */
+  readonly notes: readonly RecordNote[]
   /** tag 10002 */
   readonly ticket: Ticket
+  /** tag 10005 */
+  readonly stateBatches: readonly StateBatch[]
 }
 
 export interface PartitionDataInput {
   readonly partition: number
   readonly stateEpoch: number
   readonly startOffset: number
+  readonly notes?: readonly RecordNoteInput[] | undefined
   readonly ticket?: TicketInput | undefined
+  readonly stateBatches?: readonly StateBatchInput[] | undefined
 }
+
+export interface RecordNote {
+  readonly offset: number
+  readonly revision: number
+  readonly failedAttempt: number
+  readonly errorText: string
+  readonly cause: string
+  readonly undeliveredAttempt: number
+}
+
+export type RecordNoteInput = RecordNote
 
 export interface Ticket {
   readonly coordinatorPartition: number
@@ -51,6 +68,15 @@ export interface TicketInput {
   readonly coordinatorEpoch?: number | undefined
   readonly sequence?: number | undefined
 }
+
+export interface StateBatch {
+  readonly firstOffset: number
+  readonly lastOffset: number
+  readonly deliveryState: number
+  readonly deliveryCount: number
+}
+
+export type StateBatchInput = StateBatch
 
 export interface InitializeShareGroupStateResponse {
   readonly results: readonly InitializeStateResult[]
@@ -132,13 +158,27 @@ export function decodePartitionData(reader: Reader, version: number): PartitionD
   const partition = reader.int32()
   const stateEpoch = reader.int32()
   const startOffset = reader.int64()
+  let notes: RecordNote[] = []
   let ticket: Ticket = DEFAULT_Ticket
+  let stateBatches: StateBatch[] = []
   for (let left = reader.taggedFieldCount(), tag = -1; left > 0; left--) {
     tag = reader.tag(tag)
     const end = reader.taggedFieldEnd()
     switch (tag) {
+      case 10001: {
+        notes = []
+        for (let left = reader.compactArrayCount(23); left > 0; left--) notes.push(decodeRecordNote(reader, version))
+        reader.finishTaggedField(end)
+        break
+      }
       case 10002: {
         ticket = decodeTicket(reader, version)
+        reader.finishTaggedField(end)
+        break
+      }
+      case 10005: {
+        stateBatches = []
+        for (let left = reader.compactArrayCount(20); left > 0; left--) stateBatches.push(decodeStateBatch(reader, version))
         reader.finishTaggedField(end)
         break
       }
@@ -146,7 +186,7 @@ export function decodePartitionData(reader: Reader, version: number): PartitionD
         reader.skipTaggedField(end)
     }
   }
-  return { partition, stateEpoch, startOffset, ticket }
+  return { partition, stateEpoch, startOffset, notes, ticket, stateBatches }
 }
 
 export function encodePartitionData(writer: Writer, message: PartitionDataInput, version: number): void {
@@ -156,16 +196,59 @@ export function encodePartitionData(writer: Writer, message: PartitionDataInput,
   writer.int32(stateEpoch)
   const startOffset = message.startOffset
   writer.int64(startOffset)
+  const notes = message.notes ?? []
   const ticket = message.ticket ?? DEFAULT_Ticket
+  const stateBatches = message.stateBatches ?? []
   {
+    const hasNotes = notes.length !== 0
     const hasTicket = !isDefaultTicket(ticket)
-    writer.uvarint((hasTicket ? 1 : 0))
+    const hasStateBatches = stateBatches.length !== 0
+    writer.uvarint((hasNotes ? 1 : 0) + (hasTicket ? 1 : 0) + (hasStateBatches ? 1 : 0))
+    if (hasNotes) {
+      const start = writer.beginTaggedField(10001)
+      writer.compactArrayCount(notes.length)
+      for (const element of notes) encodeRecordNote(writer, element, version)
+      writer.finishTaggedField(start)
+    }
     if (hasTicket) {
       const start = writer.beginTaggedField(10002)
       encodeTicket(writer, ticket, version)
       writer.finishTaggedField(start)
     }
+    if (hasStateBatches) {
+      const start = writer.beginTaggedField(10005)
+      writer.compactArrayCount(stateBatches.length)
+      for (const element of stateBatches) encodeStateBatch(writer, element, version)
+      writer.finishTaggedField(start)
+    }
   }
+}
+
+export function decodeRecordNote(reader: Reader, _version: number): RecordNote {
+  const offset = reader.int64()
+  const revision = reader.int64()
+  const failedAttempt = reader.int16()
+  const errorText = reader.compactString()
+  const cause = reader.compactString()
+  const undeliveredAttempt = reader.int16()
+  reader.skipTaggedFields()
+  return { offset, revision, failedAttempt, errorText, cause, undeliveredAttempt }
+}
+
+export function encodeRecordNote(writer: Writer, message: RecordNoteInput, _version: number): void {
+  const offset = message.offset
+  writer.int64(offset)
+  const revision = message.revision
+  writer.int64(revision)
+  const failedAttempt = message.failedAttempt
+  writer.int16(failedAttempt)
+  const errorText = message.errorText
+  writer.compactString(errorText)
+  const cause = message.cause
+  writer.compactString(cause)
+  const undeliveredAttempt = message.undeliveredAttempt
+  writer.int16(undeliveredAttempt)
+  writer.uvarint(0)
 }
 
 export function decodeTicket(reader: Reader, _version: number): Ticket {
@@ -183,6 +266,27 @@ export function encodeTicket(writer: Writer, message: TicketInput, _version: num
   writer.int32(coordinatorEpoch)
   const sequence = message.sequence ?? -1
   writer.int64(sequence)
+  writer.uvarint(0)
+}
+
+export function decodeStateBatch(reader: Reader, _version: number): StateBatch {
+  const firstOffset = reader.int64()
+  const lastOffset = reader.int64()
+  const deliveryState = reader.int8()
+  const deliveryCount = reader.int16()
+  reader.skipTaggedFields()
+  return { firstOffset, lastOffset, deliveryState, deliveryCount }
+}
+
+export function encodeStateBatch(writer: Writer, message: StateBatchInput, _version: number): void {
+  const firstOffset = message.firstOffset
+  writer.int64(firstOffset)
+  const lastOffset = message.lastOffset
+  writer.int64(lastOffset)
+  const deliveryState = message.deliveryState
+  writer.int8(deliveryState)
+  const deliveryCount = message.deliveryCount
+  writer.int16(deliveryCount)
   writer.uvarint(0)
 }
 

@@ -57,6 +57,8 @@ export interface PartitionResult {
   readonly logEpochs: readonly LogEpoch[]
   /** tag 10003 */
   readonly seenEndOffset: number
+  /** tag 10004 */
+  readonly revision: string
 }
 
 export interface PartitionResultInput {
@@ -69,6 +71,7 @@ export interface PartitionResultInput {
   readonly deliveryCompleteCount?: number | undefined
   readonly logEpochs?: readonly LogEpochInput[] | undefined
   readonly seenEndOffset?: number | undefined
+  readonly revision?: string | undefined
 }
 
 export interface LogEpoch {
@@ -172,6 +175,7 @@ export function decodePartitionResult(reader: Reader, version: number): Partitio
   const deliveryCompleteCount: number = version >= 1 ? reader.int32() : -1
   let logEpochs: LogEpoch[] = []
   let seenEndOffset: number = -1
+  let revision: string = ''
   for (let left = reader.taggedFieldCount(), tag = -1; left > 0; left--) {
     tag = reader.tag(tag)
     const end = reader.taggedFieldEnd()
@@ -187,11 +191,16 @@ export function decodePartitionResult(reader: Reader, version: number): Partitio
         reader.finishTaggedField(end)
         break
       }
+      case 10004: {
+        revision = reader.compactString()
+        reader.finishTaggedField(end)
+        break
+      }
       default:
         reader.skipTaggedField(end)
     }
   }
-  return { partition, errorCode, errorMessage, stateEpoch, leaderEpoch, startOffset, deliveryCompleteCount, logEpochs, seenEndOffset }
+  return { partition, errorCode, errorMessage, stateEpoch, leaderEpoch, startOffset, deliveryCompleteCount, logEpochs, seenEndOffset, revision }
 }
 
 export function encodePartitionResult(writer: Writer, message: PartitionResultInput, version: number): void {
@@ -213,10 +222,12 @@ export function encodePartitionResult(writer: Writer, message: PartitionResultIn
   }
   const logEpochs = message.logEpochs ?? []
   const seenEndOffset = message.seenEndOffset ?? -1
+  const revision = message.revision ?? ''
   {
     const hasLogEpochs = logEpochs.length !== 0
     const hasSeenEndOffset = seenEndOffset !== -1
-    writer.uvarint((hasLogEpochs ? 1 : 0) + (hasSeenEndOffset ? 1 : 0))
+    const hasRevision = revision !== ''
+    writer.uvarint((hasLogEpochs ? 1 : 0) + (hasSeenEndOffset ? 1 : 0) + (hasRevision ? 1 : 0))
     if (hasLogEpochs) {
       const start = writer.beginTaggedField(10000)
       writer.compactArrayCount(logEpochs.length)
@@ -226,6 +237,11 @@ export function encodePartitionResult(writer: Writer, message: PartitionResultIn
     if (hasSeenEndOffset) {
       const start = writer.beginTaggedField(10003)
       writer.int64(seenEndOffset)
+      writer.finishTaggedField(start)
+    }
+    if (hasRevision) {
+      const start = writer.beginTaggedField(10004)
+      writer.compactString(revision)
       writer.finishTaggedField(start)
     }
   }

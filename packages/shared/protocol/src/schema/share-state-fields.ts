@@ -1,5 +1,5 @@
 // Fields that Gregor adds to the requests and records of the share coordinator. Kafka and older brokers skip them.
-import { array, FIRST_OWN_TAG, int16, int32, int64, nested, string, struct } from './schema.ts'
+import { array, FIRST_OWN_TAG, int16, int32, int64, int8, nested, string, struct } from './schema.ts'
 
 /** The last leader epochs of the log to which the offsets of a state refer. */
 export const logEpochs = array(
@@ -26,6 +26,25 @@ export const notes = array(
 
 /** The offset after the last record that the group has seen. */
 export const seenEndOffset = int64('seenEndOffset', '0+', { tag: FIRST_OWN_TAG + 3, default: -1, ignorable: true })
+
+/** Changes whenever the state does. Empty if the coordinator does not track it. */
+export const revision = string('revision', '0+', { tag: FIRST_OWN_TAG + 4, ignorable: true })
+
+/** The state of the records after the start offset, for the messages in which Kafka has only that offset. */
+export const stateBatches = array(
+  'stateBatches',
+  '0+',
+  struct('StateBatch', [
+    int64('firstOffset', '0+'),
+    int64('lastOffset', '0+'),
+    int8('deliveryState', '0+'),
+    int16('deliveryCount', '0+')
+  ]),
+  { tag: FIRST_OWN_TAG + 5, ignorable: true }
+)
+
+/** A `ShareDetail`. */
+export const detail = int8('detail', '0+', { tag: FIRST_OWN_TAG + 6, ignorable: true })
 
 /** Orders the calls of group coordinators. */
 export const ticket = nested(

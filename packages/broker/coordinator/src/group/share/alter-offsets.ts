@@ -12,7 +12,7 @@ import {
 } from './initialize-states.ts'
 import type { AlterOffsetsInput } from './inputs.ts'
 import { offsetsResponse, offsetsFailure, SUCCESS } from './offsets-responses.ts'
-import { openEmptyShareGroup } from './open-group.ts'
+import { openEmptyShareGroup, openShareGroup } from './open-group.ts'
 import type { CallOutcome } from './state-calls.ts'
 import { startJob, waitForJob } from './state-jobs.ts'
 
@@ -28,7 +28,12 @@ export function alterShareOffsets(context: GroupContext, input: AlterOffsetsInpu
   const { requestId } = input
   const { groupId } = input.request
   const reject = (rejected: Rejection, now = context): void => now.respond(requestId, offsetsFailure(rejected))
-  const group = openEmptyShareGroup(context, groupId, { creates: true })
+  const { cluster } = context
+  const isCopied = ({ topicName }: { readonly topicName: string }): boolean =>
+    cluster.isCopiedQueue(groupId, cluster.topics.byName(topicName)?.id ?? ZERO_TOPIC_ID)
+  // Members get no records from a topic whose state a link copies, so they cannot be using that state.
+  const isUnused = input.request.topics.length > 0 && input.request.topics.every(isCopied)
+  const group = (isUnused ? openShareGroup : openEmptyShareGroup)(context, groupId, { creates: true })
   if ('errorCode' in group) return reject(group)
   if (waitForJob(context, groupId, { input, reject })) return
   const { topics, starts } = plan(context, input)
@@ -55,7 +60,7 @@ function plan(
   const topics = request.topics.map(({ topicName, partitions: requested }) => {
     const topic = cluster.topics.byName(topicName)
     const topicId = topic?.id ?? ZERO_TOPIC_ID
-    const partitions = requested.map(({ partitionIndex: partition, startOffset }) => {
+    const partitions = requested.map(({ partitionIndex: partition, startOffset, stateBatches = [], notes = [] }) => {
       const name = `${topicName}-${partition}`
       if (partition < 0 || partition >= (topic?.partitionCount ?? 0)) {
         return { partition, start: rejection(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION, `Partition ${name} does not exist`) }
@@ -63,7 +68,12 @@ function plan(
       // If the request lists a partition twice, the last offset wins.
       const start = indexes.get(name) ?? starts.length
       indexes.set(name, start)
-      starts[start] = { topicId, partition, startOffset: Math.max(startOffset, UNINITIALIZED_OFFSET) }
+      starts[start] = {
+        topicId,
+        partition,
+        startOffset: Math.max(startOffset, UNINITIALIZED_OFFSET),
+        ...(stateBatches.length > 0 && { stateBatches, notes })
+      }
       return { partition, start }
     })
     return { topicName, topicId, partitions }

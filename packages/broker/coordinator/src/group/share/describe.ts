@@ -6,6 +6,7 @@ import type { ShareDescribeInput, SharePartitionsInput } from './inputs.ts'
 import { SUCCESS } from './offsets-responses.ts'
 import { noShareGroup } from './open-group.ts'
 import { shareStateOf } from './share-group.ts'
+import { addedPartitions, NO_STATES } from './state-partitions.ts'
 
 /** ShareGroupDescribe (key 77) for one group, based on committed state. */
 export function describeShareGroup(context: GroupContext, { groupId, requestId }: ShareDescribeInput): void {
@@ -34,6 +35,9 @@ export function describeShareGroup(context: GroupContext, { groupId, requestId }
 
 /** As with OffsetFetch, it is not an error if the group does not exist. Such a group simply has no offsets. */
 export function listSharePartitions(context: GroupContext, { groupId, requestId }: SharePartitionsInput): void {
-  const partitions = context.state.shareGroups.committed(groupId)?.committed.states.initialized ?? NO_PARTITIONS
-  context.respond(requestId, partitions)
+  const states = context.state.shareGroups.committed(groupId)?.committed.states ?? NO_STATES
+  context.respond(requestId, {
+    initialized: states.initialized,
+    added: addedPartitions(context.cluster.topics, states)
+  })
 }

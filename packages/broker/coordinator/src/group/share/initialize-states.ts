@@ -1,4 +1,5 @@
 import { ErrorCode } from '@gregor/protocol'
+import type { DeliveryProgress } from '../../share/share-states.ts'
 import { assignmentOf } from '../consumer/assignment.ts'
 import type { GroupContext } from '../context.ts'
 import { nextEpoch } from './epochs.ts'
@@ -10,7 +11,7 @@ import { markInitialized, addNewTopics, namesOf, partitionsOfTopics } from './st
 /** This value tells the partition leader to choose a start offset according to share.auto.offset.reset. */
 export const UNINITIALIZED_OFFSET = -1
 
-export interface PartitionStart {
+export interface PartitionStart extends Partial<DeliveryProgress> {
   readonly topicId: string
   readonly partition: number
   readonly startOffset: number
@@ -30,7 +31,10 @@ export function initializationOf(
   const names = namesOf(topics, new Set(starts.map(({ topicId }) => topicId)))
   const states = addNewTopics(group.states, partitionsOfTopics(topics, names))
   const { epoch: stateEpoch, records } = nextEpoch(context, group, { states })
-  return { records, calls: starts.map(({ startOffset, ...key }) => ({ ...key, start: { stateEpoch, startOffset } })) }
+  return {
+    records,
+    calls: starts.map(({ topicId, partition, ...start }) => ({ topicId, partition, start: { stateEpoch, ...start } }))
+  }
 }
 
 /** Returns the records that mark the successfully initialized partitions as initialized and assign them to members. */

@@ -1,5 +1,5 @@
 import type {
-  AlterShareGroupOffsetsRequest,
+  AlterShareGroupOffsetsRequestInput,
   AlterShareGroupOffsetsResponse
 } from '@gregor/protocol/messages/alter-share-group-offsets'
 import type {
@@ -35,12 +35,14 @@ export interface ShareDescribeInput extends RequestInput<'share-describe', Descr
   readonly groupId: string
 }
 
-export interface SharePartitionsInput extends RequestInput<'share-partitions', Assignment> {
+export type SharePartitions = Readonly<Record<'initialized' | 'added', Assignment>>
+
+export interface SharePartitionsInput extends RequestInput<'share-partitions', SharePartitions> {
   readonly groupId: string
 }
 
 export interface AlterOffsetsInput extends RequestInput<'share-alter-offsets', AlterShareGroupOffsetsResponse> {
-  readonly request: AlterShareGroupOffsetsRequest
+  readonly request: AlterShareGroupOffsetsRequestInput
 }
 
 export interface DeleteOffsetsInput extends RequestInput<'share-delete-offsets', DeleteShareGroupOffsetsResponse> {

@@ -30,6 +30,12 @@ export const namesOf = (topics: TopicsView, topicIds: Iterable<string>): readonl
 export const knowsTopic = ({ initializing, initialized }: StatePartitions, topicId: string): boolean =>
   initializing.has(topicId) || initialized.has(topicId)
 
+/** The partitions that were added to the group's topics and have no state yet. The group will start them at offset 0. */
+export const addedPartitions = (topics: TopicsView, states: StatePartitions): Assignment => {
+  const known = union(states.initializing, states.initialized)
+  return subtract(partitionsOfTopics(topics, namesOf(topics, known.keys())), known)
+}
+
 /**
  * If a topic is new to the group, marks all its partitions as initializing. Partitions that are added to the topic
  * later are never marked. This way, even a new coordinator can tell that they were added later.

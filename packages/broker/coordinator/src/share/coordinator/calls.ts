@@ -1,3 +1,4 @@
+import { NO_EPOCH } from '@gregor/base'
 import { ErrorCode, errorInfo } from '@gregor/protocol'
 import type { ShareUpdateValue } from '@gregor/protocol/messages/share-update-value'
 import { coordinatorAppendError } from '../../runtime/append-outcome.ts'
@@ -8,12 +9,14 @@ import {
   REPLACES_STATE,
   type SavedState,
   type SharePartitionKey,
+  type StateBatch,
   type StateChange,
   type StateOutcome,
   type Ticket
 } from '../share-states.ts'
 import type { InputOf, ShareContext, ShareEffect, ShareShard } from './context.ts'
-import { isValidBatch, toBatches, toRanges } from './ranges.ts'
+import { mergeNotes } from './notes.ts'
+import { isValidBatch, mergeRanges, toBatches, toRanges } from './ranges.ts'
 import type { ShareStateRecord } from './record-codec.ts'
 import {
   isSnapshotDue,
@@ -39,27 +42,31 @@ const invalidBatch = withoutState(
 
 /** Replaces the state. A retry is a no-op, because leaders may have updated the state since the first attempt. */
 export function initialize({ shard, now }: ShareContext, input: InputOf<'initialize'>): ShareEffect[] {
-  const { requestId, key, stateEpoch, startOffset, ticket } = input
+  const { requestId, key, stateEpoch, startOffset, ticket, stateBatches = [], notes = [] } = input
   const epoch = shard.leaderEpochOf(key)
   if (epoch === undefined) return respond(requestId, unknownPartition)
+  if (!stateBatches.every(isValidBatch) || (startOffset < 0 && stateBatches.length > 0))
+    return respond(requestId, invalidBatch)
   const state = shard.states.get(shareKeyName(key))
   if (state !== undefined && (stateEpoch < state.origin.stateEpoch || precedes(ticket, state.origin.ticket)))
     return respond(requestId, newerState)
   if (stateEpoch === state?.origin.stateEpoch && !precedes(state.origin.ticket, ticket)) {
     return [save(shard, { type: 'update', key, value: unchanged(state) }, requestId, success)]
   }
+  const ranges = mergeRanges([], [toRanges(stateBatches)], startOffset)
+  const batches = toBatches(ranges)
   const value = {
     snapshotEpoch: state === undefined ? 0 : nextSnapshotEpoch(state.origin.snapshotEpoch),
     stateEpoch,
     leaderEpoch: -1,
     startOffset,
-    deliveryCompleteCount: startOffset < 0 ? -1 : 0,
+    deliveryCompleteCount: startOffset < 0 ? -1 : doneCountOf(batches),
     createTimestamp: now.wallMs,
     writeTimestamp: now.wallMs,
-    stateBatches: [],
-    // The start offset was chosen in the log as it is now, which may lose records before a leader reads the state.
-    logEpochs: startOffset > 0 ? [{ epoch, startOffset }] : [],
-    notes: [],
+    stateBatches: batches,
+    // The offsets were chosen in the log as it is now, which may lose records before a leader reads the state.
+    logEpochs: startOffset > 0 || batches.length > 0 ? [{ epoch, startOffset }] : [],
+    notes: mergeNotes(notes, ranges, startOffset),
     ticket
   }
   return [save(shard, { type: 'snapshot', key, value }, requestId, success)]
@@ -71,13 +78,14 @@ const precedes = (one: Ticket, other: Ticket): boolean =>
   (one.coordinatorEpoch - other.coordinatorEpoch || one.sequence - other.sequence) < 0
 
 /**
- * Every read writes a record, even if the leader epoch is already known. Once that record is committed, we know that
+ * Every read by a leader writes a record, even if the leader epoch is already known. Once that record is committed, we know that
  * everything in the response is committed and that this broker was still the coordinator.
  */
 export function read({ shard }: ShareContext, { requestId, key, leaderEpoch }: InputOf<'read'>): ShareEffect[] {
-  const state = shard.states.get(shareKeyName(key))
+  const isLeader = leaderEpoch !== NO_EPOCH
+  const state = isLeader ? shard.states.get(shareKeyName(key)) : shard.states.committed(shareKeyName(key))
   if (state === undefined) return respond(requestId, whyMissing(shard, key))
-  if (leaderEpoch < state.leaderEpoch) return respond(requestId, newerLeader)
+  if (isLeader && leaderEpoch < state.leaderEpoch) return respond(requestId, newerLeader)
   let content: ReturnType<typeof merged> | undefined
   const saved: SavedState = {
     ...success,
@@ -92,6 +100,7 @@ export function read({ shard }: ShareContext, { requestId, key, leaderEpoch }: I
       return (content ??= merged(state)).notes
     }
   }
+  if (!isLeader) return respond(requestId, saved)
   return [save(shard, { type: 'update', key, value: { ...unchanged(state), leaderEpoch } }, requestId, saved)]
 }
 
@@ -130,7 +139,8 @@ export function readSummary({ shard }: ShareContext, { requestId, key }: InputOf
     startOffset,
     deliveryCompleteCount,
     logEpochs,
-    seenEndOffset: seenEndOf(state)
+    seenEndOffset: seenEndOf(state),
+    revision: [origin.createTimestamp, origin.stateEpoch, origin.snapshotEpoch, state.updateCount].join('.')
   })
 }
 
@@ -155,19 +165,22 @@ function checkChange(state: StoredState, change: StateChange): Rejection | undef
   return change.stateBatches.every(isValidBatch) ? undefined : invalidBatch
 }
 
-function replaced(state: StoredState, change: StateChange): StoredState {
-  const { leaderEpoch, startOffset, stateBatches, logEpochs, notes } = change
+function doneCountOf(stateBatches: readonly StateBatch[]): number {
   const doneCount = stateBatches
     .filter(
       ({ deliveryState }) => deliveryState === DeliveryState.acknowledged || deliveryState === DeliveryState.archived
     )
     .reduce((count, { firstOffset, lastOffset }) => count + lastOffset - firstOffset + 1, 0)
-  const deliveryCompleteCount = Math.min(doneCount, 2 ** 31 - 1)
+  return Math.min(doneCount, 2 ** 31 - 1)
+}
+
+function replaced(state: StoredState, change: StateChange): StoredState {
+  const { leaderEpoch, startOffset, stateBatches, logEpochs, notes } = change
   return {
     ...state,
     leaderEpoch,
     startOffset,
-    deliveryCompleteCount,
+    deliveryCompleteCount: doneCountOf(stateBatches),
     ranges: toRanges(stateBatches),
     logEpochs,
     notes,

@@ -43,7 +43,7 @@ const describedTopicsAccess: Access<DescribeShareGroupOffsetsRequest, DescribeSh
       ...requested,
       topics: requested.topics?.filter(isVisible) ?? null
     }))
-    return withResponse(proceed({ groups }), (response) => ({
+    return withResponse(proceed({ ...request, groups }), (response) => ({
       ...response,
       groups: response.groups.map((responded, index) => {
         const refused = (request.groups[index]!.topics ?? []).flatMap((requested) => {

@@ -1,11 +1,9 @@
 import { chunksOf, groupBy } from '@gregor/base'
-import { atBrokers, byTopic, checked, type Connection, KafkaError, sendCommit } from '@gregor/client'
+import { atBrokers, checked, type Connection, KafkaError, sendCommit } from '@gregor/client'
 import { linkMemberId } from '@gregor/metadata'
 import { ErrorCode } from '@gregor/protocol'
-import { AlterShareGroupOffsetsApi } from '@gregor/protocol/messages/alter-share-group-offsets'
 import { FindCoordinatorApi } from '@gregor/protocol/messages/find-coordinator'
 import type { ListedGroup } from '@gregor/protocol/messages/list-groups'
-import { ShareGroupDescribeApi } from '@gregor/protocol/messages/share-group-describe'
 import type { LinkPorts } from '../../ports.ts'
 import { forEachConcurrently } from '../task.ts'
 import { type GroupOffsets, listGroupsAt } from './read-offsets.ts'
@@ -76,30 +74,4 @@ export async function commitAsLink(
   }
   checked(rejected?.errorCode ?? ErrorCode.NONE, `group ${group}`)
   return true
-}
-
-/** Returns false if the share group has members, or if a group of another type has its id. */
-export async function setStartOffsets(coordinator: Connection, { group, offsets }: GroupOffsets): Promise<boolean> {
-  const topics = byTopic(offsets).map(({ name: topicName, items }) => ({
-    topicName,
-    partitions: items.map(({ partition, offset }) => ({ partitionIndex: partition, startOffset: offset }))
-  }))
-  const response = await coordinator.request(AlterShareGroupOffsetsApi, { groupId: group, topics })
-  if (response.errorCode === ErrorCode.NON_EMPTY_GROUP || response.errorCode === ErrorCode.GROUP_ID_NOT_FOUND)
-    return false
-  for (const { errorCode, errorMessage } of [response, ...response.responses.flatMap(({ partitions }) => partitions)])
-    checked(errorCode, `share group ${group}`, errorMessage)
-  return true
-}
-
-/** Returns undefined if the share group does not exist. */
-export async function shareGroupEpoch(coordinator: Connection, group: string): Promise<number | undefined> {
-  const { groups } = await coordinator.request(ShareGroupDescribeApi, {
-    groupIds: [group],
-    includeAuthorizedOperations: false
-  })
-  const { errorCode, errorMessage, groupEpoch } = groups[0]!
-  if (errorCode === ErrorCode.GROUP_ID_NOT_FOUND) return undefined
-  checked(errorCode, `share group ${group}`, errorMessage)
-  return groupEpoch
 }

@@ -3,6 +3,7 @@ import type { Link } from '@gregor/metadata'
 import type { LinkContext } from '../../parts.ts'
 import type { SyncReport } from '../../reports.ts'
 import { sourceProblem } from '../../source.ts'
+import { QueueCopy } from '../queues/queue-copy.ts'
 import { groupMatcher, selectTopics, topicMatcher } from '../select-topics.ts'
 import { locally, mirrorTopics, type Problem, ProblemError, type Round, type Task } from '../task.ts'
 import { OffsetWriter } from './offset-writer.ts'
@@ -28,6 +29,7 @@ export class OffsetCopier implements Task {
   readonly #context: LinkContext
   readonly #cannotBeMirrored: (topic: string) => boolean
   readonly #writer: OffsetWriter
+  readonly #queues: QueueCopy
   #waiting: readonly Reading[] = []
   #latest: ReadonlyMap<string, GroupOffsets> = new Map()
   /** Readings in which some groups are missing. They are ignored when the age of the offsets is computed. */
@@ -38,10 +40,13 @@ export class OffsetCopier implements Task {
   constructor(context: LinkContext, cannotBeMirrored: (topic: string) => boolean) {
     this.#context = context
     this.#cannotBeMirrored = cannotBeMirrored
-    this.#writer = new OffsetWriter(context)
+    this.#queues = new QueueCopy(context)
+    this.#writer = new OffsetWriter(context, this.#queues)
   }
 
   isNeeded = (link: Link): boolean => link.state === 'running' && link.groups.length > 0
+
+  differences = (): readonly Problem[] => this.#queues.differences()
 
   forget = (topics: ReadonlySet<string>): void => this.#writer.forget(topics)
 
@@ -98,18 +103,20 @@ export class OffsetCopier implements Task {
    * Reads the source's offsets and queues the result, unless nothing has changed. If some groups could not be read,
    * returns the first error.
    */
-  async #read({ link, source, finalTopics }: Round): Promise<KafkaError | undefined> {
+  async #read(round: Round): Promise<KafkaError | undefined> {
+    const { link, source, finalTopics } = round
     const { clock, image } = this.#context
     const atMs = clock.monotonicMs()
     const mirrors = mirrorTopics(image, link.name)
     const isSelected = topicMatcher(link)
-    const { groups, failures } = await readOffsets(source.cluster, {
+    const read = await readOffsets(source.cluster, {
       isGroupWanted: groupMatcher(link),
       isTopicWanted: (topic) =>
         finalTopics?.has(topic) ?? (mirrors.has(topic) || (this.#isAwaited(topic) && isSelected(topic))),
       requiresStable: finalTopics !== undefined
     })
-    await locally('list its groups', this.#writer.survey(link, mirrors, groups))
+    const { groups, failures } = await this.#queues.complete(round, read)
+    await locally('list its groups', this.#writer.survey(mirrors))
     if (finalTopics === undefined) this.#latest = groups
     const isComplete = failures.length === 0 && finalTopics === undefined
     if ([...groups.values()].some((group) => this.#writer.dueOf(group).length > 0)) {

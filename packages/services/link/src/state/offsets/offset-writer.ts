@@ -1,13 +1,13 @@
 import { type Connection, KafkaError, partitionText } from '@gregor/client'
 import { defaultBrokerConfig } from '@gregor/config'
-import { isReadOnly, type Link, type LinkChange } from '@gregor/metadata'
+import { isReadOnly, type LinkChange } from '@gregor/metadata'
 import type { ListedGroup } from '@gregor/protocol/messages/list-groups'
 import type { LinkPorts } from '../../ports.ts'
 import { readBrokerSettings } from '../local-config.ts'
+import type { QueueCopy } from '../queues/queue-copy.ts'
 import { type MirrorTopic } from '../task.ts'
 import { atCoordinators, commitAsLink, listLocalGroups } from './local-groups.ts'
 import type { GroupOffsets } from './read-offsets.ts'
-import { ShareGroupOwner } from './share-group-owner.ts'
 
 type Offset = GroupOffsets['offsets'][number]
 type RaisedEpoch = (LinkChange & { readonly kind: 'raise-epochs' })['partitions'][number]
@@ -19,7 +19,7 @@ const REFRESH_FRACTION = 1 / 4
 /** Stores the source's offsets in this cluster's groups, except in those that have had members here. */
 export class OffsetWriter {
   readonly #ports: LinkPorts
-  readonly #shareGroups: ShareGroupOwner
+  readonly #queues: QueueCopy
   /** The offsets that were last stored, keyed by group and then by `partitionText`. */
   readonly #stored = new Map<string, Map<string, Offset & { readonly atMs: number }>>()
   /** The groups whose coordinator has rejected the link's commit. */
@@ -27,20 +27,14 @@ export class OffsetWriter {
   #listed: ReadonlyMap<string, ListedGroup> = new Map()
   #adoptedAtMs: number | undefined
   #refreshMs: number | undefined
-  #link = ''
 
-  constructor(ports: LinkPorts) {
+  constructor(ports: LinkPorts, queues: QueueCopy) {
     this.#ports = ports
-    this.#shareGroups = new ShareGroupOwner(ports)
+    this.#queues = queues
   }
 
   /** Refreshes the list of this cluster's groups. Call this at the start of each round. */
-  async survey(
-    link: Link,
-    mirrors: ReadonlyMap<string, MirrorTopic>,
-    sourceGroups: ReadonlyMap<string, GroupOffsets>
-  ): Promise<void> {
-    this.#link = link.name
+  async survey(mirrors: ReadonlyMap<string, MirrorTopic>): Promise<void> {
     if (this.#refreshMs === undefined) {
       const minutes = (await readBrokerSettings(this.#ports)).get(RETENTION) ?? defaultBrokerConfig[RETENTION]
       this.#refreshMs = Number(minutes) * 60_000 * REFRESH_FRACTION
@@ -58,8 +52,6 @@ export class OffsetWriter {
     // If an operator has deleted a group in this cluster, resume copying its offsets from the source.
     for (const group of this.#rejected) if ((groups.get(group)?.protocolType ?? '') === '') this.#rejected.delete(group)
     for (const group of this.#stored.keys()) if (!groups.has(group)) this.#stored.delete(group)
-    const shareGroups = [...sourceGroups.values()].filter(({ isShareGroup }) => isShareGroup).map(({ group }) => group)
-    await this.#shareGroups.update(link, shareGroups, groups, this.#adoptedAtMs !== undefined)
   }
 
   /**
@@ -68,19 +60,23 @@ export class OffsetWriter {
    */
   isLocal({ group, isShareGroup }: GroupOffsets): boolean {
     const listed = this.#listed.get(group)
-    if (isShareGroup) return listed !== undefined && !this.#shareGroups.owns(this.#link, group)
+    if (isShareGroup) return this.#queues.isLocal(group)
     if (this.#rejected.has(group)) return true
     if (listed === undefined || listed.protocolType === '') return false
     return this.#adoptedAtMs === undefined || listed.groupState !== 'Empty'
   }
 
-  isCopied = (offsets: GroupOffsets): boolean => this.#stored.has(offsets.group) && !this.isLocal(offsets)
+  isCopied = (offsets: GroupOffsets): boolean =>
+    offsets.isShareGroup
+      ? this.#queues.isCopied(offsets.group)
+      : this.#stored.has(offsets.group) && !this.isLocal(offsets)
 
   /** Returns the offsets that have changed since they were stored, or that must be stored again before they expire. */
   dueOf(found: GroupOffsets): Offset[] {
+    if (found.isShareGroup) return this.#queues.dueOf(found)
     if (this.isLocal(found)) return []
     const stored = this.#stored.get(found.group)
-    const oldestMs = found.isShareGroup ? -Infinity : this.#ports.clock.monotonicMs() - this.#refreshMs!
+    const oldestMs = this.#ports.clock.monotonicMs() - this.#refreshMs!
     return found.offsets.filter((offset) => {
       const old = stored?.get(partitionText(offset))
       if (old === undefined || old.atMs < oldestMs) return true
@@ -98,25 +94,16 @@ export class OffsetWriter {
       .filter(({ offsets }) => offsets.length > 0)
     if (due.length === 0) return
     await this.#raiseEpochs(due)
-    const lostShareGroups = new Set<string>()
     const store = async (coordinator: Connection, found: GroupOffsets): Promise<void> => {
       const { group, isShareGroup } = found
       const current = { ...found, offsets: found.offsets.filter(({ topic }) => this.#isMirror(topic)) }
       if (stopping.aborted) throw new KafkaError('the link has stopped on this broker', { retriable: false })
       if (current.offsets.length === 0) return
-      if (isShareGroup && !this.#shareGroups.owns(this.#link, group))
-        throw new KafkaError(`a coordinator did not say whether share group ${group} exists here`)
-      const isStored = await (isShareGroup
-        ? this.#shareGroups.set(coordinator, current)
-        : commitAsLink(coordinator, current, this.#adoptedAtMs))
-      if (isStored) this.#remember(current)
-      else (isShareGroup ? lostShareGroups : this.#rejected).add(group)
+      if (isShareGroup) return this.#queues.write(coordinator, current)
+      if (await commitAsLink(coordinator, current, this.#adoptedAtMs)) this.#remember(current)
+      else this.#rejected.add(group)
     }
-    try {
-      await atCoordinators(this.#ports, due, store)
-    } finally {
-      await this.#shareGroups.release(this.#link, lostShareGroups)
-    }
+    await atCoordinators(this.#ports, due, store)
   }
 
   /** Deleting a topic deletes its offsets, and the link may then create the mirror again. */

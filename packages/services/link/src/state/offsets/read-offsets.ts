@@ -1,16 +1,17 @@
 import { chunksOf } from '@gregor/base'
-import { checked, type Cluster, type CommittedOffset, type Connection, KafkaError } from '@gregor/client'
-import { ErrorCode } from '@gregor/protocol'
+import { checked, type Cluster, type Connection, KafkaError } from '@gregor/client'
+import { ErrorCode, ShareDetail } from '@gregor/protocol'
 import { DescribeShareGroupOffsetsApi } from '@gregor/protocol/messages/describe-share-group-offsets'
 import { type ListedGroup, ListGroupsApi } from '@gregor/protocol/messages/list-groups'
 import { OffsetFetchApi } from '@gregor/protocol/messages/offset-fetch'
+import { queueFieldsOf, type QueueFields, type QueueOffset } from '../queues/progress.ts'
 import { forEachConcurrently } from '../task.ts'
 
 export interface GroupOffsets {
   readonly group: string
   /** The offsets of a share group are its start offsets, and have no epochs. */
   readonly isShareGroup: boolean
-  readonly offsets: readonly Required<CommittedOffset>[]
+  readonly offsets: readonly QueueOffset[]
 }
 
 export interface OffsetQuery {
@@ -28,6 +29,7 @@ interface TopicOffsets {
     readonly committedOffset: number
     readonly committedLeaderEpoch?: number
     readonly metadata?: string | null
+    readonly queue?: QueueFields
   }[]
 }
 
@@ -104,21 +106,25 @@ async function fetchOffsets(
 }
 
 async function fetchStartOffsets(broker: Connection, ids: readonly string[]): Promise<GroupResponse[]> {
-  const request = { groups: ids.map((groupId) => ({ groupId, topics: null })) }
+  const request = { groups: ids.map((groupId) => ({ groupId, topics: null })), detail: ShareDetail.revisions }
   const { groups } = await broker.request(DescribeShareGroupOffsetsApi, request)
   return groups.map((group) => ({
     ...group,
     topics: group.topics.map(({ topicName: name, partitions }) => ({
       name,
-      partitions: partitions.map((partition) => ({ ...partition, committedOffset: partition.startOffset }))
+      partitions: partitions.map((partition) => ({
+        ...partition,
+        committedOffset: partition.startOffset,
+        queue: queueFieldsOf(partition)
+      }))
     }))
   }))
 }
 
-function offsetsIn({ groupId, errorCode, topics }: GroupResponse, query: OffsetQuery): Required<CommittedOffset>[] {
+function offsetsIn({ groupId, errorCode, topics }: GroupResponse, query: OffsetQuery): QueueOffset[] {
   if (errorCode === ErrorCode.GROUP_ID_NOT_FOUND) return []
   checked(errorCode, `the offsets of group ${groupId}`)
-  const offsets: Required<CommittedOffset>[] = []
+  const offsets: QueueOffset[] = []
   for (const { name: topic, partitions } of topics) {
     if (!query.isTopicWanted(topic)) continue
     for (const { partitionIndex: partition, committedOffset: offset, ...rest } of partitions) {
@@ -131,7 +137,8 @@ function offsetsIn({ groupId, errorCode, topics }: GroupResponse, query: OffsetQ
         partition,
         offset,
         leaderEpoch: rest.committedLeaderEpoch ?? -1,
-        metadata: rest.metadata ?? ''
+        metadata: rest.metadata ?? '',
+        ...rest.queue
       })
     }
   }

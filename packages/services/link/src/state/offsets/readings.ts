@@ -2,6 +2,7 @@ import { ZERO_TOPIC_ID } from '@gregor/base'
 import { partitionText } from '@gregor/client'
 import type { Mirror } from '@gregor/metadata'
 import type { PartitionReport } from '../../reports.ts'
+import { progressBefore } from '../queues/progress.ts'
 import type { MirrorTopic } from '../task.ts'
 import type { GroupOffsets } from './read-offsets.ts'
 import type { SourceTopicState } from './source-ends.ts'
@@ -96,10 +97,11 @@ export function applicableOffsets(
     if (end === undefined) return []
     // The metadata and the epoch describe the original position, so they are dropped when the offset is clamped to the
     // end offset.
-    if (committed.offset > end) return [{ ...committed, offset: end, leaderEpoch: -1, metadata: '' }]
+    if (committed.offset > end)
+      return [{ ...progressBefore(committed, end), offset: end, leaderEpoch: -1, metadata: '' }]
     // A client can commit an arbitrary leader epoch. Raising the partition's epoch to match could exhaust the epoch
     // range.
     const isInvented = committed.leaderEpoch > Math.max(local.leaderEpoch, state.leaderEpochs[committed.partition]!)
-    return [isInvented ? { ...committed, leaderEpoch: -1 } : committed]
+    return [isInvented ? { ...committed, leaderEpoch: -1 } : progressBefore(committed, end)]
   })
 }

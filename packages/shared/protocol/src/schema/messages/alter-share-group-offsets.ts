@@ -1,4 +1,5 @@
 import { api, array, int16, int32, int64, string, struct, uuid } from '../schema.ts'
+import { notes, stateBatches } from '../share-state-fields.ts'
 
 /** Sets the start offsets of a share group. */
 export const alterShareGroupOffsets = api({
@@ -16,7 +17,12 @@ export const alterShareGroupOffsets = api({
         array(
           'partitions',
           '0+',
-          struct('AlterShareGroupOffsetsRequestPartition', [int32('partitionIndex', '0+'), int64('startOffset', '0+')])
+          struct('AlterShareGroupOffsetsRequestPartition', [
+            int32('partitionIndex', '0+'),
+            int64('startOffset', '0+'),
+            notes,
+            stateBatches
+          ])
         )
       ])
     )

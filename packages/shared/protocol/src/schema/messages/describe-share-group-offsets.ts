@@ -1,4 +1,5 @@
 import { api, array, int16, int32, int64, string, struct, uuid } from '../schema.ts'
+import { detail, notes, revision, seenEndOffset, stateBatches } from '../share-state-fields.ts'
 
 /** Describes the start offsets of share groups. Version 1 adds the lag (KIP-1226). */
 export const describeShareGroupOffsets = api({
@@ -22,7 +23,8 @@ export const describeShareGroupOffsets = api({
           { nullable: '0+' }
         )
       ])
-    )
+    ),
+    detail
   ],
   response: [
     int32('throttleTimeMs', '0+'),
@@ -46,7 +48,11 @@ export const describeShareGroupOffsets = api({
                 int32('leaderEpoch', '0+'),
                 int64('lag', '1+', { default: -1, ignorable: true }),
                 int16('errorCode', '0+'),
-                string('errorMessage', '0+', { nullable: '0+', default: null })
+                string('errorMessage', '0+', { nullable: '0+', default: null }),
+                notes,
+                seenEndOffset,
+                revision,
+                stateBatches
               ])
             )
           ])

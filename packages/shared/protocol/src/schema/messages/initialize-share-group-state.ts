@@ -1,5 +1,5 @@
 import { api, array, int16, int32, int64, string, struct, uuid } from '../schema.ts'
-import { ticket } from '../share-state-fields.ts'
+import { notes, stateBatches, ticket } from '../share-state-fields.ts'
 
 /** Initializes the state of share partitions on the share coordinator (KIP-932). */
 export const initializeShareGroupState = api({
@@ -21,7 +21,9 @@ export const initializeShareGroupState = api({
             int32('partition', '0+'),
             int32('stateEpoch', '0+'),
             int64('startOffset', '0+'),
-            ticket
+            notes,
+            ticket,
+            stateBatches
           ])
         )
       ])

@@ -1,5 +1,5 @@
 import { api, array, int16, int32, int64, string, struct, uuid } from '../schema.ts'
-import { logEpochs, seenEndOffset } from '../share-state-fields.ts'
+import { logEpochs, revision, seenEndOffset } from '../share-state-fields.ts'
 
 /** Reads only the start offsets of share partitions (KIP-932). */
 export const readShareGroupStateSummary = api({
@@ -36,7 +36,8 @@ export const readShareGroupStateSummary = api({
             int64('startOffset', '0+'),
             int32('deliveryCompleteCount', '1+', { default: -1, ignorable: true }),
             logEpochs,
-            seenEndOffset
+            seenEndOffset,
+            revision
           ])
         )
       ])
