@@ -80,6 +80,7 @@ const inputs: Readonly<Record<string, Input>> = {
   doctor: {},
   'link create': { ...link, bootstrap: ['no-port'] },
   'link status': link,
+  'link verify': link,
   'link pause': link,
   'link resume': link,
   'link promote': link,
@@ -346,7 +347,8 @@ describe('operations', () => {
       expect(await run('link create', { bootstrap })).toMatchObject(copied)
       await run('link delete', {}, 409)
       await run('link reverse', {}, 404)
-      for (const name of ['link pause', 'link resume', 'link promote']) expect(await run(name)).toMatchObject(copied)
+      for (const name of ['link pause', 'link resume', 'link verify', 'link promote'])
+        expect(await run(name)).toMatchObject(copied)
       expect(await run('link status')).toMatchObject({ links: [{ state: 'ended', mirrors: [{ state: 'promoted' }] }] })
       expect(await run('link failover')).toMatchObject({ topics: [] })
       expect(await run('link acknowledge')).toMatchObject({ incidents: 0 })

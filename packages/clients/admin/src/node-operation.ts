@@ -42,6 +42,9 @@ async function requestRoute<Input, Result>(session: Session, row: Row<Input, Res
     return (await callAdminPort<Result>(session, request, row.isNew ? undefined : clusterId)).body
   } catch (error) {
     const isUnknown = row.isNew === true && error instanceof KafkaError && error.code === ErrorCode.RESOURCE_NOT_FOUND
-    throw isUnknown ? tooOld(`the broker is too old for ${method} ${path}; upgrade it`) : error
+    // A link command also answers with 404 if the link does not exist.
+    throw isUnknown && error.reason !== 'link-refused'
+      ? tooOld(`the broker is too old for ${method} ${path}; upgrade it`)
+      : error
   }
 }

@@ -20,6 +20,7 @@ import { deleteJob, describeJob, listJobs, listReaders, pauseJob, restartJob, re
 import { failOverLink, promoteLink, reverseLink } from './links/change-sides.ts'
 import { acknowledgeIncidents, createLink, deleteLink, pauseLink, resumeLink } from './links/manage.ts'
 import { describeLinks } from './links/status.ts'
+import { verifyLink } from './links/verify.ts'
 import { describeBalance } from './moves/balance.ts'
 import { cancelReassignment, startReassignment } from './moves/reassign.ts'
 import type { Operation } from './operation.ts'
@@ -53,7 +54,7 @@ export const operations: readonly Operation[] = [
   [listUsers, addUser, removeUser],
   [describeTier, restoreCluster],
   [createLink, describeLinks, pauseLink, resumeLink, acknowledgeIncidents, deleteLink],
-  [promoteLink, failOverLink, reverseLink],
+  [verifyLink, promoteLink, failOverLink, reverseLink],
   [listGroups, describeGroup, describeHistory, resetOffsets, deleteOffsets, deleteGroup],
   [setUpQueue, enableQueues, listDeadLetters],
   [listJobs, describeJob, pauseJob, resumeJob, restartJob, deleteJob],

@@ -1,6 +1,8 @@
+import type { ClientContext } from '@gregor/client'
 import type { MetadataDelta } from '@gregor/metadata'
 import type { LinkPorts } from './ports.ts'
 import type { PartitionReport, SyncReport } from './reports.ts'
+import type { StateComparison } from './verify/compare-state.ts'
 
 /** Extends the ports with the reports that the parts of a link request from each other. */
 export interface LinkContext extends LinkPorts {
@@ -34,4 +36,6 @@ export interface StateCopier extends LinkPart {
   copyNow(link: string, topics: readonly string[]): Promise<void>
   /** Brings the differences in the report up to date, as far as the source responds. */
   refresh(link: string): Promise<void>
+  /** Also refreshes the report. */
+  compare(link: string, source: ClientContext, topics: ReadonlySet<string>): Promise<StateComparison>
 }

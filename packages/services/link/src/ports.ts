@@ -17,6 +17,8 @@ export interface RegistryPorts {
   readonly get: (link: Pick<Link, 'client'>, url: string) => Promise<{ readonly status: number; readonly body: string }>
   /** Stores items in this cluster's registry. Returns, for each item, the reason why it was left out, or null. */
   readonly importItems: (items: readonly RegistryItem[]) => Promise<readonly (string | null)[]>
+  /** Names the items that this cluster's registry lacks or has differently, except those that it would leave out. */
+  readonly missingItems: (items: readonly RegistryItem[]) => Promise<readonly string[]>
 }
 
 /** Everything that links need from their broker. The simulator provides the same ports. */

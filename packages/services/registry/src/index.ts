@@ -1,5 +1,6 @@
 export { missingPermission } from './access.ts'
 export { type Contract, mergeContracts } from './core/contract.ts'
+export { missingItems } from './core/importing.ts'
 export { type ReadRules, readRulesOf, whyRulesForbidWriting, writeRuleNames } from './core/rules.ts'
 export type { Reference } from './core/schema.ts'
 export { contextOf, qualified } from './core/subject.ts'

@@ -47,6 +47,17 @@ export const calls = (wiring: Wiring): Calls => [
       return unlessRefused(await wiring.running().links.run({ kind: 'status', name }).catch(interrupted))
     }
   }),
+  nodeCall({
+    ...links.verifyLink,
+    async run(_, input) {
+      return unlessRefused(
+        await wiring
+          .running()
+          .links.run({ ...input, kind: 'verify' })
+          .catch(interrupted)
+      )
+    }
+  }),
   ...Object.entries(linkChanges).map(([kind, operation]) => linkCall(wiring, kind as LinkChange['kind'], operation))
 ]
 
@@ -69,7 +80,7 @@ const jobCall = (
     }
   })
 
-type LinkChange = LinkCommand<Exclude<CommandKind, 'status'>>
+type LinkChange = LinkCommand<Exclude<CommandKind, 'status' | 'verify'>>
 
 const linkChanges: Readonly<Record<LinkChange['kind'], Call<object>>> = {
   create: links.createLink,

@@ -5,6 +5,10 @@ import type { NodeConfig } from '../config/node-config.ts'
 import type { LinkParts } from '../node/services/node-links.ts'
 import { startLinks } from '../node/services/start-links.ts'
 
+function asKafkaError(cause: unknown): never {
+  throw cause instanceof HttpError ? new KafkaError(cause.message, { cause }) : cause
+}
+
 /** This file is loaded only on brokers that use links. */
 export function openLinks(parts: LinkParts, { linkClients, nodeId }: NodeConfig): Promise<Links> {
   function fileOf(client: string | undefined): string | undefined {
@@ -21,11 +25,11 @@ export function openLinks(parts: LinkParts, { linkClients, nodeId }: NodeConfig)
       get: async ({ client }, url) => getFromRegistry(url, fileOf(client)),
       async importItems(items) {
         const [node, { registryOf }] = await Promise.all([parts.http(), import('@gregor/registry')])
-        return registryOf(node)
-          .store.change(node.self, 'ImportSchemas', { scope: '', items })
-          .catch((cause: unknown) => {
-            throw cause instanceof HttpError ? new KafkaError(cause.message, { cause }) : cause
-          })
+        return registryOf(node).store.change(node.self, 'ImportSchemas', { scope: '', items }).catch(asKafkaError)
+      },
+      async missingItems(items) {
+        const [node, { missingItems, registryOf }] = await Promise.all([parts.http(), import('@gregor/registry')])
+        return missingItems(await registryOf(node).store.current().catch(asKafkaError), items)
       }
     }
   })

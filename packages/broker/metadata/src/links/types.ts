@@ -24,6 +24,8 @@ export interface Link {
   readonly copiesAcls: boolean
   /** Whether to mirror `_schemas`, poll a registry, or copy no schemas. */
   readonly schemas: 'topic' | { readonly registryUrl: string } | 'none'
+  /** Set if `schemas` is `none` because this cluster's registry was in use, and not by the operator's choice. */
+  readonly isRegistryTaken?: boolean | undefined
   /** If true, a mirror has its own retention, and keeps records that the source has deleted. */
   readonly keepsRecords: boolean
   /** If true, writes to a mirror are passed to the source instead of being rejected. */

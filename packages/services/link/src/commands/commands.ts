@@ -3,6 +3,7 @@ import { KafkaError, unlessFailed } from '@gregor/client'
 import { type Link, linkManagerOf } from '@gregor/metadata'
 import type { LinkPart } from '../parts.ts'
 import { openSource } from '../source.ts'
+import { Verifications } from '../verify/verifications.ts'
 import { type CommandContext, interrupted, problem, RefusedError, requireLink } from './context.ts'
 import { create } from './create.ts'
 import { releaseOrphans } from './deleted-topics.ts'
@@ -23,6 +24,7 @@ const RECOVERY_INTERVAL_MS = 1000
  */
 export class Commands implements LinkPart {
   readonly #context: CommandContext
+  readonly #verifications: Verifications
   readonly #stop = new AbortController()
   /** The command that is changing each link. */
   readonly #running = new Map<string, CommandKind>()
@@ -37,6 +39,7 @@ export class Commands implements LinkPart {
       await context.change(request)
     }
     this.#context = { ...context, change, stopping: this.#stop.signal }
+    this.#verifications = new Verifications(this.#context)
     void this.#recoverRegularly()
   }
 
@@ -52,6 +55,7 @@ export class Commands implements LinkPart {
 
   async run(command: LinkCommand): Promise<LinkResult> {
     try {
+      if (command.kind === 'verify') return await this.#verifications.step(command)
       return command.kind === 'status' ? await status(this.#context, command) : await this.#change(command)
     } catch (error) {
       if (error instanceof RefusedError) return { refusal: error.refusal, problems: error.problems }
@@ -60,7 +64,7 @@ export class Commands implements LinkPart {
     }
   }
 
-  async #change(command: Exclude<LinkCommand, { kind: 'status' }>): Promise<LinkResult> {
+  async #change(command: Exclude<LinkCommand, { kind: 'status' | 'verify' }>): Promise<LinkResult> {
     const { name, kind } = command
     this.#requireManager()
     const other = this.#running.get(name)
@@ -152,7 +156,10 @@ export class Commands implements LinkPart {
   }
 }
 
-function dispatch(context: CommandContext, command: Exclude<LinkCommand, { kind: 'status' }>): Promise<LinkResult> {
+function dispatch(
+  context: CommandContext,
+  command: Exclude<LinkCommand, { kind: 'status' | 'verify' }>
+): Promise<LinkResult> {
   switch (command.kind) {
     case 'create':
       return create(context, command)

@@ -43,6 +43,7 @@ export async function create(context: CommandContext, command: LinkCommand<'crea
     refuseIfAny([problem('link-exists', `link ${name} already exists`, nextStep)])
   }
   const { sourceClusterId, warnings } = await checkFromAllBrokers(context, { name, bootstrap, client })
+  const isRegistryTaken = command.schemas === undefined && (await hasOwnSchemas(context))
   const link: Link = {
     name,
     bootstrap,
@@ -53,13 +54,14 @@ export async function create(context: CommandContext, command: LinkCommand<'crea
     excludedTopics: command.excludedTopics ?? [],
     groups: command.groups ?? ['*'],
     copiesAcls: command.copiesAcls ?? true,
-    schemas: command.schemas ?? ((await hasOwnSchemas(context)) ? 'none' : 'topic'),
+    schemas: command.schemas ?? (isRegistryTaken ? 'none' : 'topic'),
+    isRegistryTaken: isRegistryTaken || undefined,
     keepsRecords: command.keepsRecords ?? false,
     forwardsWrites: command.forwardsWrites ?? false,
     bytesPerSecond: command.bytesPerSecond
   }
   const found = await withSource(context, link, (source) => atSource(link, checkTopics(context, source, link)))
-  if (command.schemas === undefined && link.schemas === 'none' && found.hasSchemas) warnings.push(schemasNotCopied)
+  if (isRegistryTaken && found.hasSchemas) warnings.push(schemasNotCopied)
   if (command.dryRun !== true) {
     await context.change({ kind: 'create-link', link })
     const deadlineMs = context.clock.monotonicMs() + MIRRORS_TIMEOUT_MS

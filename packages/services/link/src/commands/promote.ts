@@ -73,7 +73,7 @@ export async function promote(context: CommandContext, command: Command): Promis
   const selected = selectLive(context, link.name, command)
   if (selected.length === 0 && (link.state === 'ended' || !isWholeLink(command)))
     return { ...changeResult(command, []), partitions: [], fenced: false, differences: [] }
-  refuseIdle(link, selected)
+  refuseIfAny(idleProblems(link, selected))
   return withSource(context, link, async (source) => {
     await awaitDeletions(context, source, { link, selection: command, deadlineMs })
     const warnings: LinkProblem[] = []
@@ -140,9 +140,9 @@ async function refuseEarly(context: CommandContext, command: Command, clashes: r
   refuseUnaccepted(command, found)
 }
 
-function refuseIdle({ name, state }: Link, mirrors: Promotion['mirrors']): void {
+export function idleProblems({ name, state }: Link, mirrors: Promotion['mirrors']): LinkProblem[] {
   const resume = `Run \`gregor link resume ${name}\` first, so that the last records are copied.`
-  refuseIfAny([
+  return [
     ...(state === 'paused' ? [problem('paused', 'the link is paused', resume)] : []),
     ...problemOf(namesOf(inState(mirrors, 'paused')), 'paused', 'these topics are paused', resume),
     ...problemOf(
@@ -151,11 +151,11 @@ function refuseIdle({ name, state }: Link, mirrors: Promotion['mirrors']): void 
       'copying has stopped for these topics',
       `\`gregor link status ${name}\` shows why. To make these topics writable with the records that they already have, run \`gregor link failover ${name} TOPIC\`.`
     )
-  ])
+  ]
 }
 
 /** Waits until the source's new topics have mirrors, because a link creates no more mirrors once it has ended. */
-async function awaitNewTopics(context: CommandContext, source: Source, link: Link, deadlineMs: number) {
+export async function awaitNewTopics(context: CommandContext, source: Source, link: Link, deadlineMs: number) {
   const { image, clock } = context
   const isCopied = topicMatcher(link)
   for (; ; await wait(context, 250)) {

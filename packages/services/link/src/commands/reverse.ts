@@ -132,7 +132,9 @@ async function plan(context: CommandContext, source: Source, command: Command, c
   const added = namesOf(others).filter((topic) => !clashes.includes(topic))
   const foreignFences = pairs.filter(({ topic, there }) => !there.isFenced && image.acls.has(aclText(fenceAcl(topic))))
   const theirs = new Set(namesOf(all))
-  const onlyHere = [...image.topics.values()].map(({ name }) => name).filter((name) => isCopied(name) && !theirs.has(name))
+  const onlyHere = [...image.topics.values()]
+    .map(({ name }) => name)
+    .filter((name) => isCopied(name) && !theirs.has(name))
   const warnings: LinkProblem[] = [
     ...problemOf(
       onlyHere.sort(),
@@ -252,6 +254,8 @@ function linkFor(
     forwardsWrites: active?.forwardsWrites ?? false,
     copiedShareGroups: active?.copiedShareGroups,
     configuredGroups: active?.configuredGroups,
+    isRegistryTaken: active?.isRegistryTaken,
+    differingRecords: active?.differingRecords?.filter(({ topic }) => !names.includes(topic!)),
     fencedTopics: known?.fencedTopics?.filter((topic) => !names.includes(topic))
   }
 }

@@ -5,6 +5,7 @@ import type * as admin from '@gregor/admin/links'
 interface Operations {
   readonly create: typeof admin.createLink
   readonly status: typeof admin.describeLinks
+  readonly verify: typeof admin.verifyLink
   readonly pause: typeof admin.pauseLink
   readonly resume: typeof admin.resumeLink
   readonly promote: typeof admin.promoteLink

@@ -31,7 +31,7 @@ export interface Queried extends TopicPartition {
 
 const CONSUMER_REPLICA_ID = -1
 /** The version of ListOffsets that added `earliestLocal` (KIP-405). */
-const TIERED_VERSION_MIN = 8
+export const TIERED_VERSION_MIN = 8
 const READ_BYTES_MAX = 8 << 20
 
 /** Single requests to one source broker. The results are keyed by `partitionText`. */
@@ -165,12 +165,13 @@ export class SourceQueries {
   async hasRecordsOf(queried: Queried, producerId: number, range: { from: number; to: number }): Promise<boolean> {
     const [start] = (await this.offsets([queried], logPlace.earliest)).values()
     checked(start?.errorCode ?? ErrorCode.UNKNOWN_SERVER_ERROR, 'the source did not return its log start offset')
-    for (let offset = Math.max(range.from, start!.offset); offset < range.to; ) {
+    for (let offset = Math.max(range.from, start!.offset); offset < range.to;) {
       const [data] = (await this.read([{ ...queried, offset, maxBytes: 1 << 20 }])).values()
       checked(data?.errorCode ?? ErrorCode.UNKNOWN_SERVER_ERROR, 'the source rejected a fetch')
       const batches = [...batchesOf(data!.records ?? Buffer.alloc(0))]
       if (batches.length === 0) throw new KafkaError(`the source has not returned offset ${offset} yet`)
-      if (batches.some((one) => one.producerId === producerId && one.count > 0 && one.baseOffset < range.to)) return true
+      if (batches.some((one) => one.producerId === producerId && one.count > 0 && one.baseOffset < range.to))
+        return true
       offset = batches.at(-1)!.lastOffset + 1
     }
     return false

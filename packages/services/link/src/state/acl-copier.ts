@@ -20,8 +20,9 @@ import { ErrorCode } from '@gregor/protocol'
 import { DescribeAclsApi } from '@gregor/protocol/messages/describe-acls'
 import { DescribeUserScramCredentialsApi } from '@gregor/protocol/messages/describe-user-scram-credentials'
 import type { LinkPorts } from '../ports.ts'
+import { ownDenials, unequalAcls } from './acl-differences.ts'
 import { type LocalState, selectAcls } from './acl-selection.ts'
-import { locally, type Problem, type Round, type Task } from './task.ts'
+import { type Comparison, locally, type Problem, type Round, type Task } from './task.ts'
 
 const notEnforced: Problem = {
   code: 'acls-not-enforced',
@@ -48,13 +49,24 @@ export class AclCopier implements Task {
     return this.#sourceUsers.filter((user) => scramMechanismsOf(this.#ports.image, user).length === 0)
   }
 
-  async run({ link, source }: Round): Promise<readonly Problem[]> {
-    const { image, local } = this.#ports
+  async compare(comparison: Comparison): Promise<Problem[]> {
+    const { found, acls } = await this.#read(comparison)
+    return unequalAcls(this.#ports.image, comparison.link, { wanted: acls, all: found ?? [] })
+  }
+
+  async #read({ link, source }: Round) {
+    const { image } = this.#ports
     const found = await describeAcls(source.cluster, null)
     // `promote --fence` adds Deny ACLs at the source, which must not be copied. It may have added or removed one while
     // the ACLs were being read, so use the fenced topics from both before and after the read.
     const fencedTopics = [link, image.links.get(link.name)].flatMap((version) => version?.fencedTopics ?? [])
-    const { acls, problems } = selectAcls({ ...link, fencedTopics }, found ?? [], localState(image, link))
+    return { found, ...selectAcls({ ...link, fencedTopics }, found ?? [], localState(image, link)) }
+  }
+
+  async run(round: Round): Promise<readonly Problem[]> {
+    const { link, source } = round
+    const { image, local } = this.#ports
+    const { found, acls, problems } = await this.#read(round)
     // If the source's authorizer has been turned off, the ACLs that were copied stay in force.
     if (found !== undefined) await this.#store(link, acls)
     const named = acls
@@ -65,7 +77,11 @@ export class AclCopier implements Task {
     const isEnforced =
       acls.length === 0 ||
       (await locally('read its ACLs', describeAcls(local.cluster, anonymousPrincipal))) !== undefined
-    this.#differences = isEnforced ? problems : [...problems, notEnforced]
+    this.#differences = [
+      ...problems,
+      ...(isEnforced ? [] : [notEnforced]),
+      ...ownDenials(image, link, { wanted: acls, all: found ?? [] })
+    ]
     return []
   }
 

@@ -2,6 +2,7 @@ import type { Link, StrandedRange } from '@gregor/metadata'
 import { linkMetrics } from '../metric-table.ts'
 import type { LinkContext } from '../parts.ts'
 import type { SyncReport } from '../reports.ts'
+import { compareState, type StateComparison } from '../verify/compare-state.ts'
 import { AclCopier } from './acl-copier.ts'
 import { FailoverWatch } from './failover-watch.ts'
 import { KnownDifferences } from './known-differences.ts'
@@ -9,6 +10,7 @@ import { GroupConfigCopier } from './group-config-copier.ts'
 import { OffsetCopier } from './offsets/offset-copier.ts'
 import { SchemaCopier } from './schema-copier.ts'
 import { strandedProblems, strandedRanges } from './stranded.ts'
+import type { Comparison } from './task.ts'
 import { TaskRunner } from './task-runner.ts'
 import { TopicCopier } from './topic-copier.ts'
 
@@ -75,6 +77,8 @@ export class LinkSync {
     const runners = Object.values(this.#runners).filter((runner) => runner.findsDifferences(link))
     await Promise.all(runners.map((runner) => runner.runNow()))
   }
+
+  compare = (comparison: Comparison): Promise<StateComparison> => compareState(this.#runners, comparison)
 
   onTopicsRemoved = (topics: ReadonlySet<string>): void => this.#offsets.forget(topics)
 

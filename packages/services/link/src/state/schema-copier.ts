@@ -1,7 +1,10 @@
+import type { Cluster } from '@gregor/client'
 import type { Link } from '@gregor/metadata'
+import { ErrorCode } from '@gregor/protocol'
 import type { LinkPorts, RegistryItem } from '../ports.ts'
+import { schemasTopic } from './select-topics.ts'
 import { REGISTRY_REQUESTS_MAX, SourceRegistry, versionKey } from './source-registry.ts'
-import { forEachConcurrently, locally, type Problem, type Round, someOf, type Task } from './task.ts'
+import { type Comparison, forEachConcurrently, locally, type Problem, type Round, someOf, type Task } from './task.ts'
 
 /** The maximum number of known configs to re-read per round, because each config requires a separate request. */
 const CONFIGS_PER_ROUND = 50
@@ -22,38 +25,57 @@ export class SchemaCopier implements Task {
   /** The subjects whose configs have been read, least recently read first. */
   readonly #configs = new Map<string, RegistryItem>()
   #versions = new Map<string, RegistryItem['fields']>()
-  #conflicts: readonly string[] = []
+  #differences: readonly Problem[] = []
   #rounds = 0
 
   constructor(ports: LinkPorts) {
     this.#ports = ports
   }
 
-  isNeeded = (link: Link): boolean => link.state === 'running' && typeof link.schemas === 'object'
+  isNeeded = (link: Link): boolean =>
+    link.state === 'running' &&
+    (typeof link.schemas === 'object' || (link.schemas === 'none' && link.isRegistryTaken === true))
 
-  differences = (): Problem[] => notCopied(this.#conflicts)
+  differences = (): readonly Problem[] => this.#differences
 
-  async run({ link, finalTopics }: Round): Promise<Problem[]> {
+  async compare({ link }: Comparison): Promise<Problem[]> {
+    const { registries } = this.#ports
+    if (typeof link.schemas !== 'object' || registries === undefined) return []
+    const source = new SourceRegistry(registries, link, link.schemas.registryUrl)
+    const items = Array.from((await source.versions()).values(), versionItem)
+    const readConfig = async (subject: string): Promise<void> =>
+      void items.push({ kind: 'config', subject, fields: await source.config(subject) })
+    await forEachConcurrently(new Set(['', ...items.map(({ subject }) => subject)]), readConfig, REGISTRY_REQUESTS_MAX)
+    const missing = await locally('read its schemas', registries.missingItems(items))
+    if (missing.length === 0) return []
+    const message = `This cluster's registry lacks ${someOf(missing.toSorted())}, as the source has it.`
+    return [
+      { code: 'schemas-differ', message, nextStep: 'A running link imports schemas and configs within a minute.' }
+    ]
+  }
+
+  async run({ link, source: { cluster }, finalTopics }: Round): Promise<Problem[]> {
+    if (link.schemas === 'none') this.#differences = (await this.#lacksSchemasTopic(cluster)) ? [registryTaken] : []
     const { registries } = this.#ports
     if (typeof link.schemas !== 'object' || registries === undefined) return []
     const source = new SourceRegistry(registries, link, link.schemas.registryUrl)
     const versions = await source.versions()
     // A version that was deleted permanently at the source is only soft-deleted, because copied records may use its id.
     const gone = [...this.#versions.values()].filter((fields) => !versions.has(versionKey(fields)))
-    const items = [...versions.values(), ...gone.map((fields) => ({ ...fields, deleted: true }))].map(
-      (fields: RegistryItem['fields']): RegistryItem => ({
-        kind: 'version',
-        subject: String(fields['subject']),
-        fields
-      })
-    )
-    if (++this.#rounds % ROUNDS_REMEMBERED === 0) this.#imported.clear()
+    const items = [...versions.values(), ...gone.map((fields) => ({ ...fields, deleted: true }))].map(versionItem)
+    if (++this.#rounds % ROUNDS_REMEMBERED === 0 || finalTopics !== undefined) this.#imported.clear()
     const conflicts = await this.#import(items)
     this.#versions = versions
     await this.#readConfigs(source, new Set(['', ...items.map(({ subject }) => subject)]), finalTopics === undefined)
     conflicts.push(...(await this.#import([...this.#configs.values()])))
-    this.#conflicts = conflicts
+    this.#differences = notCopied(conflicts)
     return []
+  }
+
+  /** Another link from the same source may mirror the topic. */
+  async #lacksSchemasTopic(source: Cluster): Promise<boolean> {
+    const [topic] = (await source.metadata([schemasTopic])).topics
+    return topic?.errorCode === ErrorCode.NONE && topic.topicId !== this.#ports.image.topicByName(schemasTopic)?.id
   }
 
   async #readConfigs(source: SourceRegistry, subjects: ReadonlySet<string>, rotates: boolean): Promise<void> {
@@ -95,6 +117,18 @@ export class SchemaCopier implements Task {
     }
     return conflicts
   }
+}
+
+const versionItem = (fields: RegistryItem['fields']): RegistryItem => ({
+  kind: 'version',
+  subject: String(fields['subject']),
+  fields
+})
+
+const registryTaken: Problem = {
+  code: 'schema-not-copied',
+  message: "The source's schemas are not copied, because this cluster's registry was in use when the link was created.",
+  nextStep: "Records that refer to a schema id cannot be decoded correctly here. Keep the source's registry for them."
 }
 
 function notCopied(conflicts: readonly string[]): Problem[] {

@@ -1,7 +1,8 @@
-import { KafkaError } from '@gregor/client'
+import { type ClientContext, KafkaError } from '@gregor/client'
 import { kinds, linkManagerOf, type MetadataDelta } from '@gregor/metadata'
 import type { LinkContext, StateCopier } from '../parts.ts'
 import type { SyncReport } from '../reports.ts'
+import type { StateComparison } from '../verify/compare-state.ts'
 import { LinkSync } from './link-sync.ts'
 
 const emptyReport: SyncReport = { copiedGroups: 0, localGroups: [], missingUsers: [], problems: [], differences: [] }
@@ -39,6 +40,11 @@ export class LinkStateCopier implements StateCopier {
   async refresh(name: string): Promise<void> {
     const { link, sync } = this.#managed(name)
     await sync.refresh(link)
+  }
+
+  async compare(name: string, source: ClientContext, topics: ReadonlySet<string>): Promise<StateComparison> {
+    const { link, sync } = this.#managed(name)
+    return sync.compare({ link, source, topics })
   }
 
   #managed(name: string) {

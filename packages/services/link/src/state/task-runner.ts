@@ -3,7 +3,7 @@ import { KafkaError } from '@gregor/client'
 import type { Link } from '@gregor/metadata'
 import type { LinkPorts } from '../ports.ts'
 import { hasSameSource, openSource, type Source, sourceProblem } from '../source.ts'
-import { type Problem, ProblemError, type Round, type Task } from './task.ts'
+import { type Comparison, type Problem, ProblemError, type Round, type Task } from './task.ts'
 
 /** `gregor link status` lists all problems. A round logs only this many new ones. */
 const LOGGED_MAX = 10
@@ -52,6 +52,31 @@ export class TaskRunner {
 
   findsDifferences(link: Link): boolean {
     return this.#task.differences !== undefined && this.#task.isNeeded({ ...link, state: 'running' })
+  }
+
+  canCompare(link: Link): boolean {
+    const task = this.#task
+    return (
+      (task.compare !== undefined || task.differences !== undefined) && task.isNeeded({ ...link, state: 'running' })
+    )
+  }
+
+  /** Brings `differences` up to date, and returns what else differs. Rejects with a KafkaError if it cannot tell. */
+  async compare(comparison: Comparison): Promise<readonly Problem[]> {
+    const isRunning = comparison.link.state === 'running'
+    if (isRunning) await this.runNow()
+    if (this.#task.compare === undefined) {
+      const reason = isRunning ? this.#failure?.problem.message : 'the link is paused'
+      if (reason !== undefined) throw new KafkaError(reason)
+      return []
+    }
+    const found = await this.#task.compare(comparison)
+    if (found.length === 0 || !isRunning) return found
+    // A change that was made at the source a moment ago is still on its way. Some tasks need two rounds for it.
+    await this.runNow()
+    await this.runNow()
+    const suspects = new Set(found.map(({ code, topic }) => `${code} ${topic}`))
+    return (await this.#task.compare(comparison)).filter(({ code, topic }) => suspects.has(`${code} ${topic}`))
   }
 
   /** Runs an ordinary round ahead of its time. A failure becomes one of the `problems`. */

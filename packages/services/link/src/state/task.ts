@@ -21,6 +21,11 @@ export interface Round {
   readonly finalTopics?: ReadonlySet<string> | undefined
 }
 
+export interface Comparison extends Pick<Round, 'link' | 'source'> {
+  /** The mirrors that are being verified. */
+  readonly topics: ReadonlySet<string>
+}
+
 /** One kind of state that a link copies. The rounds of a task never overlap. */
 export interface Task {
   readonly intervalMs: number
@@ -32,6 +37,11 @@ export interface Task {
    * permanent and intended. One with a `topic` matters only if that topic changes sides.
    */
   differences?(link: Link): readonly Problem[]
+  /**
+   * For `link verify`. Reads both clusters without relying on earlier rounds, changes nothing, and returns what should
+   * have been copied but differs. It may overlap with a round, and is also called while the link is paused.
+   */
+  compare?(comparison: Comparison): Promise<readonly Problem[]>
 }
 
 export class ProblemError extends KafkaError {

@@ -1,16 +1,25 @@
 import { chunksOf, TopicId, ZERO_TOPIC_ID } from '@gregor/base'
 import { KafkaError, responseText } from '@gregor/client'
 import { ConfigResourceType } from '@gregor/config'
-import { isCopiedConfig, isOrphan, isReadOnly, type Link, type MirrorTransition, type TopicImage } from '@gregor/metadata'
+import {
+  isCopiedConfig,
+  isOrphan,
+  isReadOnly,
+  type Link,
+  type MirrorTransition,
+  type TopicImage
+} from '@gregor/metadata'
 import { ErrorCode } from '@gregor/protocol'
 import { DescribeConfigsApi, type DescribeConfigsResult } from '@gregor/protocol/messages/describe-configs'
 import type { MetadataResponseTopic } from '@gregor/protocol/messages/metadata'
 import type { LinkPorts } from '../ports.ts'
 import { leaderEpochsOf } from './offsets/source-ends.ts'
 import { sourceProblem } from '../source.ts'
+import { compareConfigs } from '../verify/compare-configs.ts'
 import { readBrokerSettings } from './local-config.ts'
 import { schemasTopic, selectTopics } from './select-topics.ts'
 import {
+  type Comparison,
   forEachConcurrently,
   locally,
   localProblem,
@@ -53,6 +62,8 @@ export class TopicCopier implements Task {
   constructor(ports: LinkPorts) {
     this.#ports = ports
   }
+
+  compare = (comparison: Comparison): Promise<Problem[]> => compareConfigs(this.#ports, comparison)
 
   isNeeded = (link: Link): boolean => link.state === 'running'
 
@@ -227,7 +238,10 @@ export class TopicCopier implements Task {
       return problem.code === mirror.problem?.code ? [] : { ...transition, state: 'stopped', problem }
     })
     if (transitions.length > 0)
-      await locally('update the mirrors of deleted topics', this.#ports.change({ kind: 'move-mirrors', link, transitions }))
+      await locally(
+        'update the mirrors of deleted topics',
+        this.#ports.change({ kind: 'move-mirrors', link, transitions })
+      )
   }
 
   /**

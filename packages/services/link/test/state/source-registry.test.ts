@@ -9,7 +9,11 @@ function registryWith(respond: (path: string, query: URLSearchParams) => unknown
     const body = respond(pathname, searchParams)
     return { status: typeof body === 'number' ? body : 200, body: JSON.stringify(body) }
   }
-  return new SourceRegistry({ get, importItems: async () => [] }, linkWith(), 'http://registry/')
+  return new SourceRegistry(
+    { get, importItems: async () => [], missingItems: async () => [] },
+    linkWith(),
+    'http://registry/'
+  )
 }
 
 const versions = Array.from({ length: 2001 }, (_, id) => ({ subject: `s${id}`, version: 1, id }))

@@ -43,6 +43,16 @@ export function importItems(
   return { entries, result }
 }
 
+/** Names the items that an import would change. */
+export const missingItems = (state: RegistryState, items: readonly ImportedItem[]): string[] =>
+  items
+    .filter((item) => importItems(state, { scope: '', items: [item] }).entries.length > 0)
+    .map(({ kind, subject, fields }) =>
+      kind === 'config'
+        ? `the config of ${subject || 'the registry'}`
+        : `version ${String(fields['version'])} of ${subject}`
+    )
+
 function configEntry(state: RegistryState, subject: string, fields: Fields): Entry | undefined {
   const config = readConfig(fields)
   const entry: Entry = { type: 'CONFIG', subject, value: Object.keys(config).length === 0 ? undefined : config }

@@ -4,8 +4,9 @@ import type { LinkContext } from '../../parts.ts'
 import type { SyncReport } from '../../reports.ts'
 import { sourceProblem } from '../../source.ts'
 import { QueueCopy } from '../queues/queue-copy.ts'
+import { compareOffsets } from '../../verify/compare-offsets.ts'
 import { groupMatcher, selectTopics, topicMatcher } from '../select-topics.ts'
-import { locally, mirrorTopics, type Problem, ProblemError, type Round, type Task } from '../task.ts'
+import { type Comparison, locally, mirrorTopics, type Problem, ProblemError, type Round, type Task } from '../task.ts'
 import { OffsetWriter } from './offset-writer.ts'
 import { type GroupOffsets, readOffsets } from './read-offsets.ts'
 import { applicableOffsets, type Progress, type Reading, whatDelays, withReading } from './readings.ts'
@@ -43,6 +44,8 @@ export class OffsetCopier implements Task {
     this.#queues = new QueueCopy(context)
     this.#writer = new OffsetWriter(context, this.#queues)
   }
+
+  compare = (comparison: Comparison): Promise<Problem[]> => compareOffsets(this.#context, comparison)
 
   isNeeded = (link: Link): boolean => link.state === 'running' && link.groups.length > 0
 

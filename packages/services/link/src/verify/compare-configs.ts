@@ -1,0 +1,46 @@
+import { chunksOf } from '@gregor/base'
+import { checked } from '@gregor/client'
+import { ConfigResourceType } from '@gregor/config'
+import { isCopiedConfig } from '@gregor/metadata'
+import { DescribeConfigsApi } from '@gregor/protocol/messages/describe-configs'
+import type { LinkPorts } from '../ports.ts'
+import { readBrokerSettings } from '../state/local-config.ts'
+import { type Comparison, type Problem, someOf } from '../state/task.ts'
+import { configConverter } from '../state/topic-configs.ts'
+
+const TOPICS_PER_REQUEST = 500
+
+/** Compares the partition counts, and the configs that the link copies. The topic copier reports the other configs. */
+export async function compareConfigs(ports: LinkPorts, { link, source, topics }: Comparison): Promise<Problem[]> {
+  const { image } = ports
+  const convert = configConverter(link, await readBrokerSettings(ports))
+  const resourceType = ConfigResourceType.topic
+  const differences: Problem[] = []
+  for (const names of chunksOf([...topics], TOPICS_PER_REQUEST)) {
+    const resources = names.map((resourceName) => ({ resourceType, resourceName, configurationKeys: null }))
+    const { results } = await source.cluster.request(DescribeConfigsApi, { resources })
+    const listed = (await source.cluster.metadata(names)).topics
+    const counts = new Map(listed.map(({ name, partitions }) => [name, partitions.length]))
+    for (const { resourceName: topic, errorCode, errorMessage, configs } of results) {
+      checked(errorCode, `the configs of topic ${topic}`, errorMessage)
+      const wanted = new Map(Object.entries(convert(configs).configs))
+      const own = new Map([...image.configOverrides(resourceType, topic)].filter(([key]) => isCopiedConfig(key, link)))
+      wanted.set('partitions', String(counts.get(topic)))
+      own.set('partitions', String(image.topicByName(topic)?.partitions.length))
+      const unequal = [...new Set([...wanted.keys(), ...own.keys()])]
+        .filter((key) => wanted.get(key) !== own.get(key))
+        .map(
+          (key) => `${key} (${own.get(key) ?? 'the default'} here, ${wanted.get(key) ?? 'the default'} at the source)`
+        )
+      if (unequal.length === 0) continue
+      const nextStep = `A running link copies these within seconds. \`gregor link status ${link.name}\` shows why it does not.`
+      differences.push({
+        code: 'configs-differ',
+        message: `Topic ${topic} differs in ${someOf(unequal)}.`,
+        nextStep,
+        topic
+      })
+    }
+  }
+  return differences
+}
