@@ -155,10 +155,14 @@ test('shows changes that were made by hand in this cluster, and a transaction th
 }, 120_000)
 
 test('finds a damaged record, which stops a promotion until a verification is clean', async () => {
+  // A running broker would serve the record from its memory.
+  await stopBroker(west, 1)
   const { path, bytes } = (await findInLogs(west, 'needle'))!
   const damaged = Buffer.from(bytes)
   damaged.write('noodle', bytes.indexOf('needle'))
-  await writeFile(path, damaged, { flag: 'r+' })
+  await writeFile(path, damaged)
+  await west.start(1)
+  await west.ready(60_000)
   expect((await verify('orders')).records).toMatchObject([{ topic: 'orders', partition: 0, offset: 1 }])
   const refused = await gregor('link promote dr')
   expect(refused).toMatchObject({ code: 1, stderr: expect.stringContaining('promote dr --accept records-differ') })
@@ -174,10 +178,10 @@ test('finds a damaged record, which stops a promotion until a verification is cl
 }, 120_000)
 
 test('a broker that has never reached the source still knows what differed', async () => {
-  await standby.createAcls({ acl: [denial] })
+  await standby.createAcls({ acl: [{ ...denial, principal: 'User:carol' }] })
   await until(
     'the difference is stored',
-    async () => (await findInLogs(west, 'deny read for User:alice')) !== undefined
+    async () => (await findInLogs(west, 'deny read for User:carol')) !== undefined
   )
   await Promise.all([source.disconnect(), producer.disconnect(), standby.disconnect()])
   await east.stop(15_000)

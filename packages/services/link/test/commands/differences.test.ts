@@ -52,6 +52,10 @@ test('an unknown code is an error, even if nothing differs', async () => {
 
 test('a failover lists the differences of its topics', async () => {
   const world = worldWith(users, config)
-  expect(await world.run({ kind: 'failover', topics: ['payments'] })).toMatchObject({ differences: [users] })
-  expect(await world.run({ kind: 'failover' })).toMatchObject({ differences: [users, { topics: ['orders'] }] })
+  expect(await world.run({ kind: 'failover', confirmed: true, topics: ['payments'] })).toMatchObject({
+    differences: [users]
+  })
+  expect(await world.run({ kind: 'failover', confirmed: true })).toMatchObject({
+    differences: [users, { topics: ['orders'] }]
+  })
 })
