@@ -179,7 +179,7 @@ test('follows changes, never overwrites a local topic, and keeps the mirror of a
   expect(await b.call('/metrics')).toContain('gregor_link_problems{link="dr"} 1\n')
 })
 
-test("applies offsets only after another topic's open transaction has ended, and leaves local groups alone", async () => {
+test("applies offsets only after another topic's open transaction has ended, also in a group that has read another topic here", async () => {
   await b.joinAndLeave('g1')
   const producer = a.kafka.producer({ transactionalId: 'job', idempotent: true, transactionTimeout })
   await producer.connect()
@@ -197,7 +197,8 @@ test("applies offsets only after another topic's open transaction has ended, and
   await transaction.commit()
   await producer.disconnect()
   await b.reaches('g0', 5)
-  expect([await b.offset('g1'), (await b.status()).localGroups]).toEqual([1, ['g1']])
+  await b.reaches('g1', 5)
+  expect((await b.status()).localGroups).toEqual([])
   await until('the start offset is copied', async () => {
     const request = { groups: [{ groupId: 'queue', topics: null }] }
     const { groups } = await (await b.coordinator('queue')).request(DescribeShareGroupOffsetsApi, request)

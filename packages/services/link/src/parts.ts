@@ -1,5 +1,5 @@
-import type { ClientContext } from '@gregor/client'
-import type { MetadataDelta } from '@gregor/metadata'
+import type { ClientContext, FetchPosition } from '@gregor/client'
+import type { LinkProblem, MetadataDelta } from '@gregor/metadata'
 import type { LinkPorts } from './ports.ts'
 import type { PartitionReport, SyncReport } from './reports.ts'
 import type { StateComparison } from './verify/compare-state.ts'
@@ -38,4 +38,6 @@ export interface StateCopier extends LinkPart {
   refresh(link: string): Promise<void>
   /** Also refreshes the report. */
   compare(link: string, source: ClientContext, topics: ReadonlySet<string>): Promise<StateComparison>
+  /** Decides which offsets the groups go on from, just before mirrors become writable at `ends`. Returns warnings. */
+  handOverGroups(link: string, ends: readonly FetchPosition[], dryRun: boolean): Promise<LinkProblem[]>
 }

@@ -59,7 +59,7 @@ export interface SyncReport {
   /** The age of the group offsets that were last applied. */
   readonly offsetsAgeMs?: number | undefined
   readonly copiedGroups: number
-  /** Groups that are left alone because they have had members in this cluster. */
+  /** Groups that own some of their offsets here, because they read a mirror or have committed to one. */
   readonly localGroups: readonly string[]
   /** Users that have copied ACLs, or have credentials at the source, but have no credentials here. */
   readonly missingUsers: readonly string[]

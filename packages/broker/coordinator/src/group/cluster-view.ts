@@ -3,6 +3,8 @@ import type { StreamsSettings } from '@gregor/config'
 export interface TopicView {
   readonly id: string
   readonly partitionCount: number
+  /** Set for a read-only mirror, which a link has either created, or made of this cluster's own topic. */
+  readonly mirror?: 'created' | 'adopted' | undefined
 }
 
 /** This broker's view of the cluster's topics. Changes are reported through the 'topics-changed' input. */

@@ -102,7 +102,9 @@ function retentionStart(context: GroupContext, groupId: string): RetentionStart 
   if (classic === undefined || classic.state === GroupStateName.empty) {
     const stored = context.state.groupMetadata.get(groupId)
     if (stored === undefined || stored.protocolType === '' || stored.currentStateTimestamp < 0) return sinceCommit
-    return () => stored.currentStateTimestamp
+    // A link renews the offsets that it copies, although the group stays empty.
+    return (_topic, { mark, commitTimestampMs }) =>
+      Math.max(stored.currentStateTimestamp, mark?.isOwn === false ? commitTimestampMs : 0)
   }
   const knowsTopics =
     classic.state === GroupStateName.stable &&

@@ -75,16 +75,18 @@ export const groupRecordCodec: RecordCodec<GroupRecord> = {
 }
 
 function encodeOffset(value: CommittedOffset): Buffer {
-  const { commitTimestampMs: commitTimestamp, expireTimestampMs: expireTimestamp } = value
+  const { commitTimestampMs: commitTimestamp, expireTimestampMs: expireTimestamp, mark } = value
+  const marked = mark && { sourceOffset: mark.offset, sourceMetadata: mark.metadata, isOwn: mark.isOwn }
   return encodeVersioned(
     encodeOffsetCommitValue,
-    { ...value, commitTimestamp, expireTimestamp },
+    { ...value, commitTimestamp, expireTimestamp, ...marked },
     { version: offsetVersion(value) }
   )
 }
 
 /** Only version 1 has the expiry time, and only version 4 has the topic id. If both are set, version 1 is used. */
-function offsetVersion({ expireTimestampMs, topicId }: CommittedOffset): number {
+function offsetVersion({ expireTimestampMs, topicId, mark }: CommittedOffset): number {
+  if (mark !== undefined) return OFFSET_VALUE_VERSION_WITH_TOPIC_ID
   if (expireTimestampMs !== -1) return OFFSET_VALUE_VERSION_WITH_EXPIRY
   return topicId === ZERO_TOPIC_ID ? OFFSET_VALUE_VERSION : OFFSET_VALUE_VERSION_WITH_TOPIC_ID
 }
@@ -92,12 +94,14 @@ function offsetVersion({ expireTimestampMs, topicId }: CommittedOffset): number 
 function decodeOffset(value: Buffer): CommittedOffset {
   const decoded = decodeVersioned(decodeOffsetCommitValue, value)
   const { offset, leaderEpoch, metadata, commitTimestamp, expireTimestamp, topicId } = decoded
+  const { sourceOffset, sourceMetadata, isOwn } = decoded
   return {
     offset,
     leaderEpoch,
     metadata,
     commitTimestampMs: commitTimestamp,
     expireTimestampMs: expireTimestamp,
-    topicId
+    topicId,
+    ...(sourceMetadata !== null && { mark: { isOwn, offset: sourceOffset, metadata: sourceMetadata } })
   }
 }

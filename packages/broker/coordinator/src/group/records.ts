@@ -1,3 +1,4 @@
+import type { OffsetMark } from '@gregor/metadata'
 import type { GroupMetadataValue } from '@gregor/protocol/messages/group-metadata-value'
 import type { ConsumerRecord } from './consumer/records.ts'
 import type { ShareRecord } from './share/records.ts'
@@ -13,6 +14,8 @@ export interface CommittedOffset {
   readonly expireTimestampMs: number
   /** ZERO_TOPIC_ID if the client committed by topic name. */
   readonly topicId: string
+  /** Set if the offset was stored while its topic was a mirror. */
+  readonly mark?: OffsetMark | undefined
 }
 
 export interface OffsetKey {

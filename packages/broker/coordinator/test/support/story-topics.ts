@@ -5,9 +5,9 @@ export class StoryTopics implements TopicsView {
   private readonly topics = new Map<string, TopicView>()
   private created = 0
 
-  create(name: string, partitionCount: number): void {
+  create(name: string, partitionCount: number, mirror?: TopicView['mirror']): void {
     const id = this.topics.get(name)?.id ?? Buffer.from(`${name}-${++this.created}`.padEnd(16)).toString('base64url')
-    this.topics.set(name, { id, partitionCount })
+    this.topics.set(name, { id, partitionCount, ...(mirror && { mirror }) })
   }
 
   delete(name: string): void {

@@ -5,6 +5,7 @@ import {
   finalizedLevel,
   holdsSecrets,
   isCopiedQueue,
+  isReadOnly,
   type MetadataImage,
   shareGroupsAreOff,
   shareVersion,
@@ -18,7 +19,7 @@ export function clusterView(image: MetadataImage): ClusterView {
     topics: {
       byName(name) {
         const topic = image.topicByName(name)
-        return topic && viewOf(topic)
+        return topic && viewOf(image, topic)
       },
       nameOf: (topicId) => image.topics.get(TopicId(topicId))?.name,
       *names() {
@@ -32,4 +33,8 @@ export function clusterView(image: MetadataImage): ClusterView {
   }
 }
 
-const viewOf = ({ id, partitions }: TopicImage): TopicView => ({ id, partitionCount: partitions.length })
+function viewOf(image: MetadataImage, { id, partitions }: TopicImage): TopicView {
+  const view = { id, partitionCount: partitions.length }
+  const mirror = image.mirrors.get(id)
+  return isReadOnly(mirror) ? { ...view, mirror: mirror.adoptedAtMs === undefined ? 'created' : 'adopted' } : view
+}

@@ -36,7 +36,7 @@ const link = s.object({
   copiedGroups: s.integer(),
   localGroups: s.array(
     s.string(),
-    'Groups whose offsets are not copied, because they have had members in this cluster.'
+    'Groups of the source that read a mirror in this cluster, or have committed to one since the source last did. The link leaves those offsets alone, and copies the others.'
   ),
   missingUsers: s.array(s.string(), 'Users of the source cluster that have no credentials in this cluster.'),
   mirrors: s.array(mirror),

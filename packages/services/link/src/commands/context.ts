@@ -11,7 +11,7 @@ export type SourceCheck =
   | { readonly problem: LinkProblem; readonly namesBroker: boolean }
 
 export interface CommandContext extends LinkContext {
-  readonly state: Pick<StateCopier, 'report' | 'copyNow' | 'refresh' | 'compare'>
+  readonly state: Pick<StateCopier, 'report' | 'copyNow' | 'refresh' | 'compare' | 'handOverGroups'>
   /** Runs `checkSource` on a broker. Rejects with a KafkaError if the broker does not respond. */
   readonly checkSourceOn: (broker: BrokerId, link: SourceSettings) => Promise<SourceCheck>
   /** Aborted when the broker shuts down. */

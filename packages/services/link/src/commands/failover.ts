@@ -3,6 +3,7 @@ import { isReadOnly, type Link, type LinkProblem } from '@gregor/metadata'
 import type { PartitionReport } from '../reports.ts'
 import { type CommandContext, problemOf, refuseIfAny, requireLink } from './context.ts'
 import { differencesOf } from './differences.ts'
+import { handOverAt, tryHandOver } from './hand-over-groups.ts'
 import { changeResult } from './manage.ts'
 import {
   awaitReports,
@@ -54,7 +55,8 @@ export async function failover(
   // List the producers now, because some producer state is dropped when a topic becomes writable.
   const producers = await transactionalProducers(context, name, reports)
   warnings.push(...offsetsAhead(context, link, mirrors))
-  if (command.dryRun === true) warnings.push(...questions)
+  if (command.dryRun === true)
+    warnings.push(...questions, ...(await tryHandOver(context, name, handOverAt(context, mirrors, reports), true)))
   else {
     refuseIfAny(questions)
     await move(context, name, mirrors, ({ topicId, problem }) => ({
@@ -63,7 +65,7 @@ export async function failover(
       problem,
       lostMs: lostMs.get(topicId)
     }))
-    reports = await finish(context, name, mirrors, isWholeLink(command))
+    reports = await finish(context, name, mirrors, isWholeLink(command), warnings)
     warnings.push(...uncommitted(context, mirrors, reports))
   }
   const worstMs = worst([...lostMs.values()])
@@ -123,7 +125,8 @@ export async function finish(
   context: CommandContext,
   link: string,
   mirrors: readonly NamedMirror[],
-  endsLink: boolean
+  endsLink: boolean,
+  warnings: LinkProblem[] = []
 ) {
   const current = ({ topicId }: NamedMirror) => context.image.mirrors.get(topicId)
   const wanted = { link, mirrors, timeoutMs: LEADERS_TIMEOUT_MS }
@@ -137,6 +140,7 @@ export async function finish(
     }))
     requireLeaders(context, link, missing)
   }
+  warnings.push(...(await tryHandOver(context, link, handOverAt(context, mirrors, reports), false)))
   const transitionOf = (mirror: NamedMirror) => ({
     from: ['closing'] as const,
     state: 'failed-over' as const,

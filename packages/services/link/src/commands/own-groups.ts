@@ -32,24 +32,24 @@ export async function prepareOwnGroups(
     if (!listed.isComplete) throw new KafkaError('a broker did not list its groups')
     const hasMembers = ({ group }: GroupOffsets): boolean => listed.groups.get(group)?.groupState !== 'Empty'
     const all = [...groups.values()]
-    const idle = losesRecords ? all.filter((group) => !group.isShareGroup && !hasMembers(group)) : []
-    const copied = idle.filter(({ group }) => isCopied(group))
+    // A member may be the session of a consumer that died with this site, so it does not protect its group's offsets.
+    const affected = losesRecords ? all.filter((group) => !group.isShareGroup) : []
+    const copied = affected.filter(({ group }) => isCopied(group))
     const starts = copied.length === 0 ? [] : await offsetsAt(local.cluster, cuts, logPlace.earliest)
     const toStart = movedBack(copied, starts)
     const toCut = movedBack(
-      idle.filter(({ group }) => !isCopied(group)),
+      affected.filter(({ group }) => !isCopied(group)),
       cuts
     )
     if (!dryRun)
       await atCoordinators(context, [...toStart, ...toCut], async (coordinator, group) => {
-        // All existing commits predate the link reversal, regardless of their timestamps.
-        await commitAsLink(coordinator, group, Number.MAX_SAFE_INTEGER)
+        await commitAsLink(coordinator, group, 'rewind')
       })
     return [
       ...problemOf(
         idsOf(all.filter((group) => hasMembers(group) && isCopied(group.group))),
         'groups-have-members',
-        'these groups still have members in this cluster, so their offsets may not be kept in sync with the other cluster',
+        'these groups still have members in this cluster, so the offsets of the other cluster are not applied until those members have left',
         'Stop their consumers, and wait until their sessions have expired.'
       ),
       ...problemOf(

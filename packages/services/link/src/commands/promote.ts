@@ -33,6 +33,7 @@ import {
   WritersError
 } from './drain.ts'
 import { addFence, checkFence, fenceRemains, removeFence } from './fence.ts'
+import { groupsAtSource, handOverAt } from './hand-over-groups.ts'
 import { changeResult } from './manage.ts'
 import { mergeProblems } from './merge-problems.ts'
 import {
@@ -57,7 +58,7 @@ import { nameWriters } from './writers.ts'
 type Command = LinkCommand<'promote'>
 type Result = LinkResults['promote']
 /** `requireAccepted` is called after the final round, and refuses if something differs that was not accepted. */
-type Checked = Promotion & { readonly requireAccepted: () => void }
+type Checked = Promotion & { readonly requireAccepted: () => void; readonly warnings: LinkProblem[] }
 
 const DEFAULT_WAIT_MS = 30_000
 /** How long a step may take while forwarded writes are held. Producers time out after 30 seconds by default. */
@@ -81,7 +82,14 @@ export async function promote(context: CommandContext, command: Command): Promis
     await refuseEarly(context, command, clashes)
     let differences: StatusProblem[] = []
     const requireAccepted = (): void => refuseUnaccepted(command, (differences = differing(context, command, clashes)))
-    const promotion = { context, source, link, mirrors: selectLive(context, link.name, command), requireAccepted }
+    const promotion = {
+      context,
+      source,
+      link,
+      mirrors: selectLive(context, link.name, command),
+      requireAccepted,
+      warnings
+    }
     const startedMs = context.clock.wallMs()
     const topics = namesOf(promotion.mirrors)
     const toFence = command.fence === true ? await atSource(link, checkFence(source, topics)) : []
@@ -97,6 +105,7 @@ export async function promote(context: CommandContext, command: Command): Promis
           ? rehearse(promotion, command, deadlineMs, warnings)
           : cutOver(promotion, command, deadlineMs, toFence)
       })
+      warnings.push(...(await groupsAtSource(source, link, topics)))
       const partitions = endsOf(context, promotion.mirrors, reports)
       return { ...changeResult(command, topics, warnings), partitions, fenced: command.fence === true, differences }
     } catch (error) {
@@ -227,6 +236,7 @@ async function rehearse(promotion: Checked, command: Command, deadlineMs: number
   promotion.requireAccepted()
   const reports = await readReports(context, link.name)
   refuseIfAny(lagProblems(promotion, failing(partitionsOf(context, promotion.mirrors), reports), reports))
+  await handOver(promotion, reports, true)
   return reports
 }
 
@@ -285,7 +295,13 @@ async function close(promotion: Checked, command: Command, deadlineMs: number, t
     isLevelWith(ends)({ ...report, isVerified: true })
   )
   refuseIfAny(lagProblems(promotion, differing, reports))
+  await handOver(promotion, reports, false)
   return reports
+}
+
+/** This can move offsets back, so it comes after every check that may refuse the promotion. */
+async function handOver({ context, link, mirrors, warnings }: Checked, reports: Reports, dryRun: boolean) {
+  warnings.push(...(await context.state.handOverGroups(link.name, handOverAt(context, mirrors, reports), dryRun)))
 }
 
 async function requireReports(promotion: Promotion, test: (report: PartitionReport) => boolean): Promise<Reports> {

@@ -7,6 +7,7 @@ import { AclCopier } from './acl-copier.ts'
 import { FailoverWatch } from './failover-watch.ts'
 import { KnownDifferences } from './known-differences.ts'
 import { GroupConfigCopier } from './group-config-copier.ts'
+import { LateCommits } from './offsets/late-commits.ts'
 import { OffsetCopier } from './offsets/offset-copier.ts'
 import { SchemaCopier } from './schema-copier.ts'
 import { strandedProblems, strandedRanges } from './stranded.ts'
@@ -37,6 +38,7 @@ export class LinkSync {
       schemas: new TaskRunner(context, link, new SchemaCopier(context)),
       groupConfigs: new TaskRunner(context, link, new GroupConfigCopier(context)),
       offsets: new TaskRunner(context, link, this.#offsets),
+      lateCommits: new TaskRunner(context, link, new LateCommits(context)),
       watch: new TaskRunner(context, link, new FailoverWatch(context))
     }
     this.#differences = new KnownDifferences(context, link, this.#runners)
@@ -79,8 +81,6 @@ export class LinkSync {
   }
 
   compare = (comparison: Comparison): Promise<StateComparison> => compareState(this.#runners, comparison)
-
-  onTopicsRemoved = (topics: ReadonlySet<string>): void => this.#offsets.forget(topics)
 
   measure(): void {
     const { metrics, image, clock } = this.#context

@@ -1,9 +1,10 @@
-import { type ClientContext, KafkaError } from '@gregor/client'
-import { kinds, linkManagerOf, type MetadataDelta } from '@gregor/metadata'
+import { type ClientContext, type FetchPosition, KafkaError } from '@gregor/client'
+import { kinds, linkManagerOf, type LinkProblem, type MetadataDelta } from '@gregor/metadata'
 import type { LinkContext, StateCopier } from '../parts.ts'
 import type { SyncReport } from '../reports.ts'
 import type { StateComparison } from '../verify/compare-state.ts'
 import { LinkSync } from './link-sync.ts'
+import { handOverGroups } from './offsets/hand-over.ts'
 
 const emptyReport: SyncReport = { copiedGroups: 0, localGroups: [], missingUsers: [], problems: [], differences: [] }
 
@@ -23,9 +24,6 @@ export class LinkStateCopier implements StateCopier {
 
   apply(delta: MetadataDelta): void {
     if (delta.brokers.length > 0 || kinds.links.changedIn(delta).length > 0) this.#update()
-    if (delta.removedTopics.length === 0) return
-    const names = new Set(delta.removedTopics.map(({ name }) => name))
-    for (const sync of this.#links.values()) sync.onTopicsRemoved(names)
   }
 
   report(link: string): SyncReport {
@@ -45,6 +43,10 @@ export class LinkStateCopier implements StateCopier {
   async compare(name: string, source: ClientContext, topics: ReadonlySet<string>): Promise<StateComparison> {
     const { link, sync } = this.#managed(name)
     return sync.compare({ link, source, topics })
+  }
+
+  async handOverGroups(name: string, ends: readonly FetchPosition[], dryRun: boolean): Promise<LinkProblem[]> {
+    return handOverGroups(this.#context, this.#managed(name).link, ends, dryRun)
   }
 
   #managed(name: string) {

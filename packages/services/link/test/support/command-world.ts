@@ -107,6 +107,7 @@ export class CommandWorld {
           problems: this.syncProblems
         }),
         copyNow: async () => this.onRound('final'),
+        handOverGroups: () => Promise.resolve([]),
         refresh: async () => this.onRound('ordinary')
       },
       change: async (change: LinkChange) => {

@@ -15,6 +15,12 @@ export interface OffsetCommitValue {
   readonly expireTimestamp: number
   /** v4, tag 0 */
   readonly topicId: string
+  /** v4, tag 10000 */
+  readonly sourceOffset: number
+  /** v4, tag 10001 */
+  readonly sourceMetadata: string | null
+  /** v4, tag 10002 */
+  readonly isOwn: boolean
 }
 
 export interface OffsetCommitValueInput {
@@ -24,6 +30,9 @@ export interface OffsetCommitValueInput {
   readonly commitTimestamp: number
   readonly expireTimestamp?: number | undefined
   readonly topicId?: string | undefined
+  readonly sourceOffset?: number | undefined
+  readonly sourceMetadata?: string | null | undefined
+  readonly isOwn?: boolean | undefined
 }
 
 export function decodeOffsetCommitValue(reader: Reader, version: number): OffsetCommitValue {
@@ -35,6 +44,9 @@ export function decodeOffsetCommitValue(reader: Reader, version: number): Offset
   const commitTimestamp = reader.int64()
   const expireTimestamp: number = version >= 1 && version <= 1 ? reader.int64() : -1
   let topicId: string = ZERO_TOPIC_ID
+  let sourceOffset: number = -1
+  let sourceMetadata: string | null = null
+  let isOwn: boolean = false
   if (flexible) for (let left = reader.taggedFieldCount(), tag = -1; left > 0; left--) {
     tag = reader.tag(tag)
     const end = reader.taggedFieldEnd()
@@ -44,11 +56,26 @@ export function decodeOffsetCommitValue(reader: Reader, version: number): Offset
         reader.finishTaggedField(end)
         break
       }
+      case 10000: {
+        sourceOffset = reader.int64()
+        reader.finishTaggedField(end)
+        break
+      }
+      case 10001: {
+        sourceMetadata = reader.compactNullableString()
+        reader.finishTaggedField(end)
+        break
+      }
+      case 10002: {
+        isOwn = reader.bool()
+        reader.finishTaggedField(end)
+        break
+      }
       default:
         reader.skipTaggedField(end)
     }
   }
-  return { offset, leaderEpoch, metadata, commitTimestamp, expireTimestamp, topicId }
+  return { offset, leaderEpoch, metadata, commitTimestamp, expireTimestamp, topicId, sourceOffset, sourceMetadata, isOwn }
 }
 
 export function encodeOffsetCommitValue(writer: Writer, message: OffsetCommitValueInput, version: number): void {
@@ -70,12 +97,33 @@ export function encodeOffsetCommitValue(writer: Writer, message: OffsetCommitVal
     writer.int64(expireTimestamp)
   }
   const topicId = message.topicId ?? ZERO_TOPIC_ID
+  const sourceOffset = message.sourceOffset ?? -1
+  const sourceMetadata = message.sourceMetadata ?? null
+  const isOwn = message.isOwn ?? false
   if (flexible) {
     const hasTopicId = topicId !== ZERO_TOPIC_ID
-    writer.uvarint((hasTopicId ? 1 : 0))
+    const hasSourceOffset = sourceOffset !== -1
+    const hasSourceMetadata = sourceMetadata !== null
+    const hasIsOwn = isOwn !== false
+    writer.uvarint((hasTopicId ? 1 : 0) + (hasSourceOffset ? 1 : 0) + (hasSourceMetadata ? 1 : 0) + (hasIsOwn ? 1 : 0))
     if (hasTopicId) {
       const start = writer.beginTaggedField(0)
       writer.uuid(topicId)
+      writer.finishTaggedField(start)
+    }
+    if (hasSourceOffset) {
+      const start = writer.beginTaggedField(10000)
+      writer.int64(sourceOffset)
+      writer.finishTaggedField(start)
+    }
+    if (hasSourceMetadata) {
+      const start = writer.beginTaggedField(10001)
+      writer.compactNullableString(sourceMetadata)
+      writer.finishTaggedField(start)
+    }
+    if (hasIsOwn) {
+      const start = writer.beginTaggedField(10002)
+      writer.bool(isOwn)
       writer.finishTaggedField(start)
     }
   }

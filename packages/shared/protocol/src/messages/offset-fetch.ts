@@ -110,12 +110,15 @@ export interface OffsetFetchResponseGroup {
   readonly groupId: string
   readonly topics: readonly OffsetFetchResponseTopics[]
   readonly errorCode: number
+  /** v9+, tag 10000 */
+  readonly heldOffsets: Buffer | null
 }
 
 export interface OffsetFetchResponseGroupInput {
   readonly groupId: string
   readonly topics: readonly OffsetFetchResponseTopicsInput[]
   readonly errorCode?: number | undefined
+  readonly heldOffsets?: Buffer | null | undefined
 }
 
 export interface OffsetFetchResponseTopics {
@@ -367,8 +370,25 @@ export function decodeOffsetFetchResponseGroup(reader: Reader, version: number):
   const topics: OffsetFetchResponseTopics[] = []
   for (let left = reader.compactArrayCount(3); left > 0; left--) topics.push(decodeOffsetFetchResponseTopics(reader, version))
   const errorCode = reader.int16()
-  reader.skipTaggedFields()
-  return { groupId, topics, errorCode }
+  let heldOffsets: Buffer | null = null
+  for (let left = reader.taggedFieldCount(), tag = -1; left > 0; left--) {
+    tag = reader.tag(tag)
+    const end = reader.taggedFieldEnd()
+    switch (tag) {
+      case 10000: {
+        if (!(version >= 9)) {
+          reader.skipTaggedField(end)
+          break
+        }
+        heldOffsets = reader.compactNullableBytes()
+        reader.finishTaggedField(end)
+        break
+      }
+      default:
+        reader.skipTaggedField(end)
+    }
+  }
+  return { groupId, topics, errorCode, heldOffsets }
 }
 
 export function encodeOffsetFetchResponseGroup(writer: Writer, message: OffsetFetchResponseGroupInput, version: number): void {
@@ -379,7 +399,16 @@ export function encodeOffsetFetchResponseGroup(writer: Writer, message: OffsetFe
   for (const element of topics) encodeOffsetFetchResponseTopics(writer, element, version)
   const errorCode = message.errorCode ?? 0
   writer.int16(errorCode)
-  writer.uvarint(0)
+  const heldOffsets = message.heldOffsets ?? null
+  {
+    const hasHeldOffsets = version >= 9 && heldOffsets !== null
+    writer.uvarint((hasHeldOffsets ? 1 : 0))
+    if (hasHeldOffsets) {
+      const start = writer.beginTaggedField(10000)
+      writer.compactNullableBytes(heldOffsets)
+      writer.finishTaggedField(start)
+    }
+  }
 }
 
 export function decodeOffsetFetchResponseTopics(reader: Reader, version: number): OffsetFetchResponseTopics {

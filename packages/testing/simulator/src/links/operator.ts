@@ -84,7 +84,7 @@ export class Operator {
    * Promotes the mirrors. Some runs deliberately stop the clients late, to test that the promotion detects their
    * writes.
    */
-  async promote({ all, forwardable }: Clients): Promise<void> {
+  async promote({ all, forwardable }: Clients, wasTested: boolean): Promise<void> {
     const { world, ledger } = this.#scene
     const { standby } = this
     const { term } = ledger
@@ -97,7 +97,7 @@ export class Operator {
     })()
     await Promise.race([stopping, world.sleep(world.random.pick([0, 5_000, 5_000])!)])
     // The source's new topic `recreated` is left behind on purpose. Any other difference stalls the run.
-    const accept = ['topic-exists']
+    const accept = ['topic-exists', ...(wasTested ? ['group-offsets-differ'] : [])]
     await this.#insist(standby, { kind: 'promote', name, waitMs: 6_000, accept }, async ({ problems }) => {
       const isRecreated = problems.some(({ message }) => message.includes('recreated'))
       if (isRecreated) await this.#run(standby, { kind: 'failover', name, topics: ['recreated'], confirmed: true })

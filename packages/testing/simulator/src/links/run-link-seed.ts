@@ -9,6 +9,7 @@ import { checkReversedGroups } from './checks/reversed-groups.ts'
 import { type Clients, startClients } from './clients/all-clients.ts'
 import type { Scene } from './clients/client-loop.ts'
 import { newProducerId } from './clients/producers.ts'
+import { testAtStandby } from './clients/standby-test.ts'
 import { drawLinkRun, type SwitchKind } from './draw-link-run.ts'
 import { Ledger } from './ledger.ts'
 import { LinkFaults } from './link-faults.ts'
@@ -95,8 +96,11 @@ class LinkRun {
   async #switch(kind: SwitchKind, clients: Clients): Promise<void> {
     const { world } = this.#scene
     const operator = this.#operator
+    const isTested = kind === 'promote' && world.random.chance(0.4)
+    // Without faults, because a commit that the network delays beyond the promotion would be a real one.
+    if (isTested) await this.#calmly('the test at the standby', () => testAtStandby(this.#scene, operator.standby))
     await this.#step(kind, async () => {
-      if (kind === 'promote') return operator.promote(clients)
+      if (kind === 'promote') return operator.promote(clients, isTested)
       if (world.random.chance(0.8)) this.faults.disaster(operator.primary)
       await world.sleep(world.random.between(0, 2_000))
       return operator.failOver()

@@ -40,7 +40,7 @@ export function linkText(link: LinkStatus, listsTopics: boolean): string {
     isCopying && `lag: ${link.lag === null ? 'unknown' : count(link.lag, 'record')}`,
     isCopying && link.copiedGroups > 0 && `group offsets: ${count(link.copiedGroups, 'group')}, ${age}`,
     localGroups.length > 0 &&
-      `groups that are not copied, because they have had members in this cluster: ${namesText(localGroups)}`
+      `groups that read mirrors here, and keep their own offsets for them: ${namesText(localGroups)}`
   ]
   const problems = link.problems.map((problem) => labeledText('problem', problem))
   const differences = shortened(link.differences.map(differenceText))

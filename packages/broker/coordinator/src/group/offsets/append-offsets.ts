@@ -4,6 +4,7 @@ import { committedResponse, type RecordsTransaction, type RequestId } from '../.
 import { offsetAppendError } from '../responses.ts'
 import type { GroupContext } from '../context.ts'
 import type { GroupRecord } from '../records.ts'
+import { clientRule, type OffsetRule } from './link-commit.ts'
 
 interface OffsetsToCommit {
   readonly requestId: RequestId<OffsetCommitResponse>
@@ -11,6 +12,7 @@ interface OffsetsToCommit {
   /** The wall-clock time after which the offsets expire, or -1 to use the broker's retention time. */
   readonly expireTimestampMs: number
   readonly transaction?: RecordsTransaction
+  readonly rule?: OffsetRule
 }
 
 /** Appends a request's offsets, and responds once they are committed. */
@@ -22,13 +24,16 @@ export function appendOffsets(context: GroupContext, commit: OffsetsToCommit): v
     return
   }
   const failure = (errorCode: number): OffsetCommitResponse => withError(response, offsetAppendError(errorCode))
-  context.append(records, { responses: [committedResponse(requestId, response, failure)] }, transaction)
+  const responses = [committedResponse(requestId, response, failure)]
+  if (records.every(({ value }) => value !== null)) return context.append(records, { responses }, transaction)
+  context.append(records, { responses, whenComplete: ({ state }) => state.offsets.prune(commit.request.groupId) })
 }
 
 function offsetRecords(
-  { settings, now }: GroupContext,
-  { request, expireTimestampMs }: OffsetsToCommit
+  context: GroupContext,
+  { request, expireTimestampMs, rule = clientRule(context) }: OffsetsToCommit
 ): { readonly records: readonly GroupRecord[]; readonly response: OffsetCommitResponse } {
+  const { settings, now } = context
   const records: GroupRecord[] = []
   const metadataMax = settings['offset.metadata.max.bytes']
   const topics = request.topics.map(({ name, topicId, partitions }) => ({
@@ -40,18 +45,20 @@ function offsetRecords(
       if (metadata.length > metadataMax) {
         return { partitionIndex, errorCode: ErrorCode.OFFSET_METADATA_TOO_LARGE }
       }
-      records.push({
-        type: 'offset',
-        key: { group: request.groupId, topic: name, partition: partitionIndex },
-        value: {
-          offset: committedOffset,
-          leaderEpoch: committedLeaderEpoch,
-          metadata,
-          commitTimestampMs: now.wallMs,
-          expireTimestampMs,
-          topicId
-        }
-      })
+      const key = { group: request.groupId, topic: name, partition: partitionIndex }
+      const stored = rule(key, { offset: committedOffset, leaderEpoch: committedLeaderEpoch, metadata })
+      if (typeof stored === 'number') return { partitionIndex, errorCode: stored }
+      const value = stored && {
+        offset: stored.offset,
+        leaderEpoch: stored.leaderEpoch,
+        metadata: stored.metadata,
+        commitTimestampMs: now.wallMs,
+        // No record format has both a mark and an expiry time.
+        expireTimestampMs: stored.mark === undefined ? expireTimestampMs : -1,
+        topicId,
+        ...(stored.mark && { mark: stored.mark })
+      }
+      records.push({ type: 'offset', key, value })
       return { partitionIndex, errorCode: ErrorCode.NONE }
     })
   }))

@@ -1,37 +1,81 @@
+import {
+  copyOf,
+  followsLateCommit,
+  followSource,
+  type HeldOffset,
+  type LinkAction,
+  type MarkedOffset,
+  ownMark,
+  UNSEEN_OFFSET
+} from '@gregor/metadata'
 import { ErrorCode } from '@gregor/protocol'
 import { GroupStateName } from '../classic/classic-group.ts'
 import type { GroupContext } from '../context.ts'
-import { dropSoftState, groupRecordTombstones } from '../delete-group.ts'
-import { groupStateOf, groupTypeOf, protocolTypeOf } from '../groups.ts'
-import { appendTombstones } from '../tombstones.ts'
+import { groupStateOf, protocolTypeOf } from '../groups.ts'
+import type { OffsetKey } from '../records.ts'
+import { subscriptionsOf } from './offset-delete.ts'
 
-/**
- * Decides whether a cluster link may set a group's offsets. A link may not do so once the group has had members in this
- * cluster. After the link has been reversed, members from before `adoptedAtMs` are ignored. In that case, the group
- * record is deleted but the offsets are kept. The group then looks as if it never had members, so its offsets expire
- * based on their commit times.
- */
-export function admitLinkCommit(context: GroupContext, groupId: string, adoptedAtMs: number | undefined): ErrorCode {
-  const { state } = context
-  if (groupTypeOf(state, groupId) === 'share') return ErrorCode.NON_EMPTY_GROUP
-  if (protocolTypeOf(state, groupId) === '') return ErrorCode.NONE
-  const isEmpty = groupStateOf(state, groupId) === GroupStateName.empty
-  if (!isEmpty || adoptedAtMs === undefined || hasCommittedSince(context, groupId, adoptedAtMs)) {
-    return ErrorCode.NON_EMPTY_GROUP
-  }
-  appendTombstones(context, groupId, groupRecordTombstones(context, groupId), {
-    whenComplete(next, errorCode) {
-      if (errorCode === ErrorCode.NONE) dropSoftState(next, groupId)
+/** Returns what to store for a commit: an offset, null to delete the offset, or the code to respond with instead. */
+export type OffsetRule = (key: OffsetKey, committed: MarkedOffset) => MarkedOffset | null | ErrorCode
+
+/** A client's commit to a mirror makes the offset this cluster's own. */
+export const clientRule =
+  (context: GroupContext): OffsetRule =>
+  (key, committed) =>
+    context.cluster.topics.byName(key.topic)?.mirror === undefined
+      ? committed
+      : { ...committed, mark: ownMark(withMark(context, key)) }
+
+export function linkRule(context: GroupContext, groupId: string, action: LinkAction): OffsetRule {
+  const { state, cluster } = context
+  const isTopicRead = readersOf(context, groupId)
+  return (key, source) => {
+    const here = withMark(context, key)
+    const isRead = isTopicRead(key.topic)
+    const store = (next: MarkedOffset | undefined) => next ?? (here === undefined ? ErrorCode.NONE : null)
+    if (action === 'rewind') return source.offset < (here?.offset ?? -1) ? source : ErrorCode.NONE
+    if (cluster.topics.byName(key.topic)?.mirror === undefined) {
+      const isIdle = !isRead && !state.pendingOffsets.has(key)
+      return action === 'copy' && followsLateCommit(here, source.offset, !isIdle) ? copyOf(source)! : ErrorCode.NONE
     }
-  })
-  return ErrorCode.NONE
+    if (action === 'hand-over') return store(copyOf(source))
+    const next = followSource(here, source, { isRead, isReadAtSource: action === 'reclaim' })
+    // A later record wins over the offset of an open transaction, even if it was only meant to change the mark.
+    const keepsOffset = here !== undefined && (isRead || next?.mark?.isOwn === true)
+    return keepsOffset && state.pendingOffsets.has(key) ? ErrorCode.UNSTABLE_OFFSET_COMMIT : store(next)
+  }
+}
+
+export function describeToLink(context: GroupContext, group: string): HeldOffset[] {
+  const isTopicRead = readersOf(context, group)
+  return [...context.state.offsets.committedTopics(group)].flatMap(([topic, offsets]) =>
+    offsets.map(([partition, stored]) => ({
+      topic,
+      partition,
+      offset: stored.offset,
+      leaderEpoch: stored.leaderEpoch,
+      metadata: stored.metadata,
+      mark: withMark(context, { group, topic, partition }, stored)?.mark,
+      isRead: isTopicRead(topic),
+      ageMs: context.now.wallMs - stored.commitTimestampMs
+    }))
+  )
+}
+
+function readersOf(context: GroupContext, groupId: string): (topic: string) => boolean {
+  return groupStateOf(context.state, groupId) === GroupStateName.empty ? () => false : subscriptionsOf(context, groupId)
 }
 
 /**
- * Commits made by the link are included, so a group's record is deleted at most once after the link has been reversed.
+ * Release 0.3.0 stored no marks, and left a group to this cluster once it had had members. In a topic that was this
+ * cluster's own, an offset without a mark predates the other cluster's.
  */
-function hasCommittedSince({ state }: GroupContext, groupId: string, timeMs: number): boolean {
-  for (const [, partitions] of state.offsets.topics(groupId))
-    for (const [, offset] of partitions.entries()) if (offset.commitTimestampMs > timeMs) return true
-  return false
+function withMark(
+  { state, cluster }: GroupContext,
+  key: OffsetKey,
+  stored = state.offsets.get(key)
+): MarkedOffset | undefined {
+  if (stored === undefined || stored.mark !== undefined) return stored
+  const hasMoved = cluster.topics.byName(key.topic)?.mirror === 'created' && protocolTypeOf(state, key.group) !== ''
+  return hasMoved ? { ...stored, mark: { isOwn: true, offset: UNSEEN_OFFSET, metadata: '' } } : stored
 }

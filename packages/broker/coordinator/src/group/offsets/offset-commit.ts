@@ -11,17 +11,20 @@ import { groupExists, groupTypeOf } from '../groups.ts'
 import type { OffsetCommitInput } from '../inputs.ts'
 import { checkStreamsCommit } from '../streams/member-offsets.ts'
 import { appendOffsets, commitFailure } from './append-offsets.ts'
-import { admitLinkCommit } from './link-commit.ts'
+import { linkRule } from './link-commit.ts'
 
 /** From this version on, clients understand the error GROUP_ID_NOT_FOUND (KIP-848). */
 const GROUP_ID_NOT_FOUND_VERSION = 9
 
 export function commitOffsets(context: GroupContext, { request, requestId, version }: OffsetCommitInput): void {
-  const link = request.generationIdOrMemberEpoch < 0 ? parseLinkMemberId(request.memberId) : undefined
-  const rejection =
-    link === undefined
-      ? validateCommit(context, request, version)
-      : admitLinkCommit(context, request.groupId, link.adoptedAtMs)
+  const action = request.generationIdOrMemberEpoch < 0 ? parseLinkMemberId(request.memberId) : undefined
+  if (action !== undefined) {
+    if (groupTypeOf(context.state, request.groupId) === 'share')
+      return context.respond(requestId, commitFailure(request, ErrorCode.NON_EMPTY_GROUP))
+    const rule = linkRule(context, request.groupId, action)
+    return appendOffsets(context, { requestId, request, expireTimestampMs: -1, rule })
+  }
+  const rejection = validateCommit(context, request, version)
   if (rejection !== ErrorCode.NONE) {
     context.respond(requestId, commitFailure(request, rejection))
     return

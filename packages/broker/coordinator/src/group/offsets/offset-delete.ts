@@ -46,7 +46,7 @@ export function deleteOffsets(context: GroupContext, { request, requestId }: Off
   })
 }
 
-function subscriptionsOf({ state }: GroupContext, groupId: string): (topic: string) => boolean {
+export function subscriptionsOf({ state }: GroupContext, groupId: string): (topic: string) => boolean {
   const consumerGroup = state.consumerGroups.get(groupId)
   const topics = consumerGroup ? topicsOfGroup(consumerGroup) : state.streamsGroups.get(groupId)?.subscribedTopics
   if (topics !== undefined) return (topic) => topics.has(topic)

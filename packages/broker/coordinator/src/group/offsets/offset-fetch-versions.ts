@@ -46,5 +46,5 @@ export function offsetFetchFailure(group: OffsetFetchRequestGroup, errorCode: nu
       errorCode: ErrorCode.NONE
     }))
   }))
-  return { groupId: group.groupId, topics, errorCode }
+  return { groupId: group.groupId, topics, errorCode, heldOffsets: null }
 }

@@ -1,4 +1,5 @@
 import { ZERO_TOPIC_ID } from '@gregor/base'
+import { parseLinkMemberId } from '@gregor/metadata'
 import { ErrorCode } from '@gregor/protocol'
 import type { OffsetFetchResponsePartitions, OffsetFetchResponseTopics } from '@gregor/protocol/messages/offset-fetch'
 import { checkFetchOfMember } from '../consumer/member-offsets.ts'
@@ -6,6 +7,7 @@ import type { GroupContext } from '../context.ts'
 import type { OffsetFetchInput } from '../inputs.ts'
 import type { CommittedOffset } from '../records.ts'
 import { isOfDeletedTopic } from './deleted-topics.ts'
+import { describeToLink } from './link-commit.ts'
 import { offsetFetchFailure } from './offset-fetch-versions.ts'
 
 /**
@@ -13,6 +15,10 @@ import { offsetFetchFailure } from './offset-fetch-versions.ts'
  * requireStable, it returns UNSTABLE_OFFSET_COMMIT if an open transaction may still change an offset (KIP-447).
  */
 export function fetchOffsets(context: GroupContext, { group, requestId, requireStable }: OffsetFetchInput): void {
+  if (group.memberEpoch < 0 && parseLinkMemberId(group.memberId) !== undefined) {
+    const heldOffsets = Buffer.from(JSON.stringify(describeToLink(context, group.groupId)))
+    return context.respond(requestId, { groupId: group.groupId, topics: [], errorCode: ErrorCode.NONE, heldOffsets })
+  }
   const withEpochs = context.state.consumerGroups.get(group.groupId) ?? context.state.streamsGroups.get(group.groupId)
   const rejection = withEpochs === undefined ? ErrorCode.NONE : checkFetchOfMember(withEpochs, group)
   if (rejection !== ErrorCode.NONE) {
@@ -23,7 +29,7 @@ export function fetchOffsets(context: GroupContext, { group, requestId, requireS
     context.state.pendingOffsets.isUndecided({ group: group.groupId, topic, partition })
   const found = group.topics === null ? allTopics(context, group.groupId) : group.topics.map(namedTopic)
   const topics = requireStable ? found.map((topic) => withoutUndecided(topic, undecided)) : found
-  context.respond(requestId, { groupId: group.groupId, topics, errorCode: ErrorCode.NONE })
+  context.respond(requestId, { groupId: group.groupId, topics, errorCode: ErrorCode.NONE, heldOffsets: null })
 
   function namedTopic(topic: NonNullable<typeof group.topics>[number]): OffsetFetchResponseTopics {
     const { name, topicId, partitionIndexes } = topic

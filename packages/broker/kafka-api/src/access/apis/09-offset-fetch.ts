@@ -8,7 +8,7 @@ import type {
 import { failedTopic } from '../../handlers/09-offset-fetch.ts'
 import type { Answer } from '../../requests/handler.ts'
 import { type Access, type GuardedCall, splitItems, withResponse } from '../access.ts'
-import { group, topic } from '../permissions.ts'
+import { cluster, group, topic } from '../permissions.ts'
 import { topicRefusal } from '../topic-access.ts'
 
 type Call = GuardedCall<OffsetFetchRequest, OffsetFetchResponseInput>
@@ -60,7 +60,9 @@ function guardGroups(call: Call): Answer<OffsetFetchResponseInput> {
       if (responded.errorCode !== ErrorCode.NONE) return responded
       // A topic that was deleted in the meantime no longer has a name.
       const visible = responded.topics.filter(({ name }) => name === '' || client.has(topic.describe, name))
-      return { ...responded, topics: [...visible, ...(refusedTopics.get(responded.groupId) ?? [])] }
+      // The description for a link covers all topics.
+      const heldOffsets = responded.heldOffsets != null && client.has(cluster.alter) ? responded.heldOffsets : null
+      return { ...responded, heldOffsets, topics: [...visible, ...(refusedTopics.get(responded.groupId) ?? [])] }
     })
   }))
 }

@@ -37,10 +37,7 @@ export function Problems({ link: { problems, incidents, differences, localGroups
           </Callout>
         ))
       )}
-      <Names
-        names={localGroups}
-        text="The offsets of these groups are not copied, because they have had members here"
-      />
+      <Names names={localGroups} text="These groups read mirrors here, and keep their own offsets for them" />
     </>
   )
 }

@@ -1,6 +1,6 @@
 import { chunksOf, groupBy } from '@gregor/base'
 import { atBrokers, checked, type Connection, KafkaError, sendCommit } from '@gregor/client'
-import { linkMemberId } from '@gregor/metadata'
+import { type LinkAction, linkMemberId } from '@gregor/metadata'
 import { ErrorCode } from '@gregor/protocol'
 import { FindCoordinatorApi } from '@gregor/protocol/messages/find-coordinator'
 import type { ListedGroup } from '@gregor/protocol/messages/list-groups'
@@ -59,13 +59,13 @@ export async function atCoordinators(
   await forEachConcurrently(parts, run, parts.length)
 }
 
-/** Returns false if the coordinator rejects the offsets because the group belongs to this cluster. */
+/** Returns false if the coordinator rejects the offsets because the group is a share group, or it runs release 0.3.0. */
 export async function commitAsLink(
   coordinator: Connection,
   { group, offsets }: GroupOffsets,
-  adoptedAtMs: number | undefined
+  action: LinkAction
 ): Promise<boolean> {
-  const identity = { memberId: linkMemberId(adoptedAtMs), generationIdOrMemberEpoch: -1 }
+  const identity = { memberId: linkMemberId(action), generationIdOrMemberEpoch: -1 }
   const [rejected] = await sendCommit(coordinator, group, { offsets, identity })
   if (rejected?.errorCode === ErrorCode.NON_EMPTY_GROUP) return false
   if (rejected?.errorCode === ErrorCode.OFFSET_METADATA_TOO_LARGE) {

@@ -49,9 +49,7 @@ export class OffsetCopier implements Task {
 
   isNeeded = (link: Link): boolean => link.state === 'running' && link.groups.length > 0
 
-  differences = (): readonly Problem[] => this.#queues.differences()
-
-  forget = (topics: ReadonlySet<string>): void => this.#writer.forget(topics)
+  differences = (link: Link): Problem[] => [...this.#writer.owners.differences(link), ...this.#queues.differences()]
 
   report(): Pick<SyncReport, 'offsetsAgeMs' | 'copiedGroups' | 'localGroups'> {
     const groups = [...this.#latest.values()]
@@ -119,7 +117,8 @@ export class OffsetCopier implements Task {
       requiresStable: finalTopics !== undefined
     })
     const { groups, failures } = await this.#queues.complete(round, read)
-    await locally('list its groups', this.#writer.survey(mirrors))
+    await locally('list its groups', this.#writer.survey(link))
+    await this.#writer.owners.compare(round, groups, read.failures.length === 0)
     if (finalTopics === undefined) this.#latest = groups
     const isComplete = failures.length === 0 && finalTopics === undefined
     if ([...groups.values()].some((group) => this.#writer.dueOf(group).length > 0)) {

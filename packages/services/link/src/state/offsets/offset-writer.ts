@@ -1,12 +1,11 @@
-import { type Connection, KafkaError, partitionText } from '@gregor/client'
+import { type Connection, KafkaError } from '@gregor/client'
 import { defaultBrokerConfig } from '@gregor/config'
-import { isReadOnly, type LinkChange } from '@gregor/metadata'
-import type { ListedGroup } from '@gregor/protocol/messages/list-groups'
+import { isReadOnly, type Link, type LinkChange } from '@gregor/metadata'
 import type { LinkPorts } from '../../ports.ts'
 import { readBrokerSettings } from '../local-config.ts'
 import type { QueueCopy } from '../queues/queue-copy.ts'
-import { type MirrorTopic } from '../task.ts'
-import { atCoordinators, commitAsLink, listLocalGroups } from './local-groups.ts'
+import { atCoordinators } from './local-groups.ts'
+import { OffsetOwners } from './offset-owners.ts'
 import type { GroupOffsets } from './read-offsets.ts'
 
 type Offset = GroupOffsets['offsets'][number]
@@ -16,72 +15,40 @@ const RETENTION = 'offsets.retention.minutes'
 /** An unchanged offset is committed again after this fraction of its retention time. */
 const REFRESH_FRACTION = 1 / 4
 
-/** Stores the source's offsets in this cluster's groups, except in those that have had members here. */
+/** Stores the source's offsets in this cluster's groups, unless this cluster owns them. */
 export class OffsetWriter {
+  readonly owners: OffsetOwners
   readonly #ports: LinkPorts
   readonly #queues: QueueCopy
-  /** The offsets that were last stored, keyed by group and then by `partitionText`. */
-  readonly #stored = new Map<string, Map<string, Offset & { readonly atMs: number }>>()
-  /** The groups whose coordinator has rejected the link's commit. */
-  readonly #rejected = new Set<string>()
-  #listed: ReadonlyMap<string, ListedGroup> = new Map()
-  #adoptedAtMs: number | undefined
+  #link = ''
   #refreshMs: number | undefined
 
   constructor(ports: LinkPorts, queues: QueueCopy) {
     this.#ports = ports
+    this.owners = new OffsetOwners(ports)
     this.#queues = queues
   }
 
-  /** Refreshes the list of this cluster's groups. Call this at the start of each round. */
-  async survey(mirrors: ReadonlyMap<string, MirrorTopic>): Promise<void> {
+  /** Reads this cluster's offsets. Call this at the start of each round. */
+  async survey(link: Link): Promise<void> {
     if (this.#refreshMs === undefined) {
       const minutes = (await readBrokerSettings(this.#ports)).get(RETENTION) ?? defaultBrokerConfig[RETENTION]
       this.#refreshMs = Number(minutes) * 60_000 * REFRESH_FRACTION
     }
-    const adoptedAtMs = [...mirrors.values()].reduce((most, { mirror }) => Math.max(most, mirror.adoptedAtMs ?? 0), 0)
-    if (adoptedAtMs !== (this.#adoptedAtMs ?? 0)) {
-      // The groups have committed their own offsets since this link last copied in the same direction.
-      this.#rejected.clear()
-      this.#stored.clear()
-    }
-    this.#adoptedAtMs = adoptedAtMs === 0 ? undefined : adoptedAtMs
-    const { groups, isComplete } = await listLocalGroups(this.#ports)
-    if (!isComplete) return
-    this.#listed = groups
-    // If an operator has deleted a group in this cluster, resume copying its offsets from the source.
-    for (const group of this.#rejected) if ((groups.get(group)?.protocolType ?? '') === '') this.#rejected.delete(group)
-    for (const group of this.#stored.keys()) if (!groups.has(group)) this.#stored.delete(group)
+    this.#link = link.name
+    await this.owners.survey(link)
   }
 
-  /**
-   * Whether the group is known to have had members here. For any other group, the coordinator may still reject the
-   * link's commit.
-   */
-  isLocal({ group, isShareGroup }: GroupOffsets): boolean {
-    const listed = this.#listed.get(group)
-    if (isShareGroup) return this.#queues.isLocal(group)
-    if (this.#rejected.has(group)) return true
-    if (listed === undefined || listed.protocolType === '') return false
-    return this.#adoptedAtMs === undefined || listed.groupState !== 'Empty'
-  }
+  /** Whether this cluster owns some of the group's offsets. */
+  isLocal = ({ group, isShareGroup }: GroupOffsets): boolean =>
+    isShareGroup ? this.#queues.isLocal(group) : this.owners.isLocal(this.#link, group)
 
-  isCopied = (offsets: GroupOffsets): boolean =>
-    offsets.isShareGroup
-      ? this.#queues.isCopied(offsets.group)
-      : this.#stored.has(offsets.group) && !this.isLocal(offsets)
+  isCopied = ({ group, isShareGroup }: GroupOffsets): boolean =>
+    isShareGroup ? this.#queues.isCopied(group) : this.owners.isCopied(this.#link, group)
 
   /** Returns the offsets that have changed since they were stored, or that must be stored again before they expire. */
   dueOf(found: GroupOffsets): Offset[] {
-    if (found.isShareGroup) return this.#queues.dueOf(found)
-    if (this.isLocal(found)) return []
-    const stored = this.#stored.get(found.group)
-    const oldestMs = this.#ports.clock.monotonicMs() - this.#refreshMs!
-    return found.offsets.filter((offset) => {
-      const old = stored?.get(partitionText(offset))
-      if (old === undefined || old.atMs < oldestMs) return true
-      return old.offset !== offset.offset || old.leaderEpoch !== offset.leaderEpoch || old.metadata !== offset.metadata
-    })
+    return found.isShareGroup ? this.#queues.dueOf(found) : this.owners.dueOf(found, this.#refreshMs!)
   }
 
   /**
@@ -95,33 +62,18 @@ export class OffsetWriter {
     if (due.length === 0) return
     await this.#raiseEpochs(due)
     const store = async (coordinator: Connection, found: GroupOffsets): Promise<void> => {
-      const { group, isShareGroup } = found
       const current = { ...found, offsets: found.offsets.filter(({ topic }) => this.#isMirror(topic)) }
       if (stopping.aborted) throw new KafkaError('the link has stopped on this broker', { retriable: false })
       if (current.offsets.length === 0) return
-      if (isShareGroup) return this.#queues.write(coordinator, current)
-      if (await commitAsLink(coordinator, current, this.#adoptedAtMs)) this.#remember(current)
-      else this.#rejected.add(group)
+      await (found.isShareGroup ? this.#queues.write(coordinator, current) : this.owners.store(coordinator, current))
     }
     await atCoordinators(this.#ports, due, store)
-  }
-
-  /** Deleting a topic deletes its offsets, and the link may then create the mirror again. */
-  forget(topics: ReadonlySet<string>): void {
-    for (const stored of this.#stored.values())
-      for (const [name, { topic }] of stored) if (topics.has(topic)) stored.delete(name)
   }
 
   /** A topic may have been promoted since the round began. */
   #isMirror(name: string): boolean {
     const topic = this.#ports.image.topicByName(name)
     return topic !== undefined && isReadOnly(this.#ports.image.mirrors.get(topic.id))
-  }
-
-  #remember({ group, offsets }: GroupOffsets): void {
-    const atMs = this.#ports.clock.monotonicMs()
-    if (!this.#stored.has(group)) this.#stored.set(group, new Map())
-    for (const offset of offsets) this.#stored.get(group)!.set(partitionText(offset), { ...offset, atMs })
   }
 
   /** A Java consumer ignores metadata whose leader epoch is below that of its committed offset, and hangs (KIP-320). */

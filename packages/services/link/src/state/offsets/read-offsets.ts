@@ -3,7 +3,7 @@ import { checked, type Cluster, type Connection, KafkaError } from '@gregor/clie
 import { ErrorCode, ShareDetail } from '@gregor/protocol'
 import { DescribeShareGroupOffsetsApi } from '@gregor/protocol/messages/describe-share-group-offsets'
 import { type ListedGroup, ListGroupsApi } from '@gregor/protocol/messages/list-groups'
-import { OffsetFetchApi } from '@gregor/protocol/messages/offset-fetch'
+import { OffsetFetchApi, type OffsetFetchRequestTopics } from '@gregor/protocol/messages/offset-fetch'
 import { queueFieldsOf, type QueueFields, type QueueOffset } from '../queues/progress.ts'
 import { forEachConcurrently } from '../task.ts'
 
@@ -88,20 +88,20 @@ export async function readOffsets(
   return { groups, failures }
 }
 
-async function fetchOffsets(
+/** Fetches the groups' offsets in all topics, unless `topics` names some. */
+export async function fetchOffsets(
   broker: Connection,
   ids: readonly string[],
   version: number,
-  { requiresStable }: OffsetQuery
+  { requiresStable }: Pick<OffsetQuery, 'requiresStable'>,
+  topics: readonly OffsetFetchRequestTopics[] | null = null
 ): Promise<readonly GroupResponse[]> {
   const requireStable = requiresStable && version >= STABLE_VERSION
   if (version < BATCH_VERSION) {
     const groupId = ids[0]!
-    return [
-      { ...(await broker.request(OffsetFetchApi, { groupId, topics: null, requireStable }, { min: 2 })), groupId }
-    ]
+    return [{ ...(await broker.request(OffsetFetchApi, { groupId, topics, requireStable }, { min: 2 })), groupId }]
   }
-  const groups = ids.map((groupId) => ({ groupId, topics: null }))
+  const groups = ids.map((groupId) => ({ groupId, topics }))
   return (await broker.request(OffsetFetchApi, { groups, requireStable }, { max: BATCH_VERSION + 1 })).groups
 }
 

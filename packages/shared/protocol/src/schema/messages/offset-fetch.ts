@@ -1,4 +1,4 @@
-import { api, array, bool, int16, int32, int64, string, struct, uuid } from '../schema.ts'
+import { api, array, bool, bytes, FIRST_OWN_TAG, int16, int32, int64, string, struct, uuid } from '../schema.ts'
 
 /**
  * Reads committed offsets. Version 7 can require stable offsets (KIP-447). Version 8 supports multiple groups
@@ -83,7 +83,9 @@ export const offsetFetch = api({
             )
           ])
         ),
-        int16('errorCode', '8+', { default: 0 })
+        int16('errorCode', '8+', { default: 0 }),
+        // Replaces `topics` if a cluster link asks. JSON that also tells which cluster owns each offset.
+        bytes('heldOffsets', '9+', { nullable: '9+', tag: FIRST_OWN_TAG, default: null, ignorable: true })
       ])
     )
   ]
