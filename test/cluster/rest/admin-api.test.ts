@@ -81,6 +81,7 @@ const inputs: Readonly<Record<string, Input>> = {
   'link create': { ...link, bootstrap: ['no-port'] },
   'link status': link,
   'link verify': link,
+  'link alter': { ...link, bytesPerSecond: 1_000_000 },
   'link pause': link,
   'link resume': link,
   'link promote': link,
@@ -345,6 +346,7 @@ describe('operations', () => {
       await run('link status', {}, 404)
       await run('link create', {}, 400)
       expect(await run('link create', { bootstrap })).toMatchObject(copied)
+      expect(await run('link alter')).toMatchObject({ changed: ['bytesPerSecond'] })
       await run('link delete', {}, 409)
       await run('link reverse', {}, 404)
       for (const name of ['link pause', 'link resume', 'link verify', 'link promote'])

@@ -18,7 +18,7 @@ import { describeInternalFacts } from './health/collect.ts'
 import { checkHealth } from './health/doctor.ts'
 import { deleteJob, describeJob, listJobs, listReaders, pauseJob, restartJob, resumeJob } from './jobs/operations.ts'
 import { failOverLink, promoteLink, reverseLink } from './links/change-sides.ts'
-import { acknowledgeIncidents, createLink, deleteLink, pauseLink, resumeLink } from './links/manage.ts'
+import { acknowledgeIncidents, alterLink, createLink, deleteLink, pauseLink, resumeLink } from './links/manage.ts'
 import { describeLinks } from './links/status.ts'
 import { verifyLink } from './links/verify.ts'
 import { describeBalance } from './moves/balance.ts'
@@ -53,7 +53,7 @@ export const operations: readonly Operation[] = [
   [listAcls, addAcls, removeAcls, checkAccess],
   [listUsers, addUser, removeUser],
   [describeTier, restoreCluster],
-  [createLink, describeLinks, pauseLink, resumeLink, acknowledgeIncidents, deleteLink],
+  [createLink, alterLink, describeLinks, pauseLink, resumeLink, acknowledgeIncidents, deleteLink],
   [verifyLink, promoteLink, failOverLink, reverseLink],
   [listGroups, describeGroup, describeHistory, resetOffsets, deleteOffsets, deleteGroup],
   [setUpQueue, enableQueues, listDeadLetters],

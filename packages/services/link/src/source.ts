@@ -111,7 +111,7 @@ const missingPermissions: ReadonlyMap<number | undefined, string> = new Map([
 ])
 
 /** Explains an error from `openSource` or from a request to the source. */
-export function sourceProblem(error: unknown, link: Pick<Link, 'name' | 'client'>): LinkProblem {
+export function sourceProblem(error: unknown, link: Omit<SourceSettings, 'bootstrap'>): LinkProblem {
   if (error instanceof ClusterUnreachableError) {
     // A rejection from a broker is more informative than an unreachable address.
     const problems = error.failures.map((failure) => sourceProblem(failure, link))
@@ -122,7 +122,10 @@ export function sourceProblem(error: unknown, link: Pick<Link, 'name' | 'client'
   return { code, message: error instanceof Error ? error.message : String(error), nextStep }
 }
 
-function diagnose(error: unknown, { name, client }: Pick<Link, 'name' | 'client'>): [code: string, nextStep: string] {
+function diagnose(
+  error: unknown,
+  { name, client, sourceClusterId }: Omit<SourceSettings, 'bootstrap'>
+): [code: string, nextStep: string] {
   const file =
     client === undefined
       ? 'a client file that is listed in gregor.link.clients on each broker'
@@ -131,7 +134,7 @@ function diagnose(error: unknown, { name, client }: Pick<Link, 'name' | 'client'
   if (error instanceof OtherClusterError)
     return [
       error instanceof ThisClusterError ? 'source-is-this-cluster' : 'source-other-cluster',
-      `Point the link's addresses at the original source again. If that cluster is gone, run \`gregor link failover ${name}\`. To reverse the link toward a replacement cluster, first run \`gregor link delete ${name}\`.`
+      `Use the addresses of the original source. \`gregor link alter ${name} --source\` changes them. If that cluster is gone, run \`gregor link failover ${name}\`. To reverse the link toward a replacement cluster, first run \`gregor link delete ${name}\`.`
     ]
   if (error instanceof BrokerTooOldError || error.code === ErrorCode.UNSUPPORTED_VERSION)
     return ['source-too-old', 'Upgrade the source to Kafka 2.3 or later, or copy its topics with MirrorMaker.']
@@ -145,6 +148,6 @@ function diagnose(error: unknown, { name, client }: Pick<Link, 'name' | 'client'
     return ['source-failed', "Check the source's health and its logs. The link keeps trying."]
   return [
     'source-unreachable',
-    `Check that the source is running, and that every broker of this cluster can reach its advertised addresses. TLS and SASL settings belong in ${file}.`
+    `Check that the source is running, and that every broker of this cluster can reach its advertised addresses. TLS and SASL settings belong in ${file}.${sourceClusterId === undefined ? '' : ` If the source has new addresses, run \`gregor link alter ${name} --source HOST:PORT\`.`}`
   ]
 }

@@ -35,6 +35,18 @@ export function addLink(program: Command): void {
       'forward writes to the source instead of rejecting them, so that producers can move one by one'
     )
     .action(linkAction(async () => (await changes()).create))
+  change('alter', "change a link's addresses, credentials, rate or patterns; nothing is copied again")
+    .argument('[topic...]', 'the topics to copy from now on, with * as a wildcard')
+    .option('--exclude <topic,..>', 'the topics to leave out from now on', names)
+    .option('--no-exclude', 'leave out no topics')
+    .option('--groups <group,..>', 'the groups whose offsets are copied from now on', names)
+    .option('--no-groups', 'copy no group offsets')
+    .option('--source <host:port,..>', "the new addresses of the source's brokers", names)
+    .option('--client <name>', "the entry in the brokers' gregor.link.clients config to connect with")
+    .option('--no-client', 'connect without TLS and SASL')
+    .option('--rate <bytes>', 'the maximum number of bytes that each broker copies per second, as in 50MiB', byteRate)
+    .option('--no-rate', 'remove the limit')
+    .action(linkAction(async () => (await changes()).alter))
   clusterCommand(
     link,
     'status',

@@ -84,6 +84,7 @@ type LinkChange = LinkCommand<Exclude<CommandKind, 'status' | 'verify'>>
 
 const linkChanges: Readonly<Record<LinkChange['kind'], Call<object>>> = {
   create: links.createLink,
+  alter: links.alterLink,
   pause: links.pauseLink,
   resume: links.resumeLink,
   promote: links.promoteLink,

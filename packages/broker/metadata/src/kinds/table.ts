@@ -99,6 +99,8 @@ export const kinds = {
   incidents: kind(1_032, { name: text(), key: text(), value: json<LinkIncident>() }),
   /** The name of the link that created an ACL, by `aclText`. */
   aclOwners: kind(1_033, { name: text(), key: 'link', value: text() }),
+  /** The link that stored a `Setting`, by `TYPE NAME` and key. It owns the setting while the value has this digest. */
+  settingOwners: kind(1_038, { name: text(), key: text(), value: fields(' ', { link: text(), digest: text() }) }),
   /**
    * Every cluster allocates producer ids from 0, so an id in a copied batch may collide with one that this cluster has
    * assigned to another producer. When the first link is created, this cluster therefore switches to a random id range.

@@ -1,5 +1,6 @@
 export type * from './types.ts'
 export * from './state.ts'
+export * from './settings.ts'
 export * from './link-member.ts'
 export * from './cuts.ts'
 export * from './descriptions.ts'

@@ -55,15 +55,19 @@ export function linkManagerOf({ brokers }: Pick<MetadataImage, 'brokers'>): Brok
   return lowest
 }
 
+/** The default of `default.replication.factor` is 1, which would defeat the purpose of a disaster recovery copy. */
+export const mirrorFactor = ({ brokers }: Pick<MetadataImage, 'brokers'>, defaultFactor: number): number =>
+  defaultFactor > 1 ? defaultFactor : Math.min(3, brokers.size)
+
 const localConfig =
   /^(min\.insync\.|unclean\.leader\.|gregor\.leader\.|(leader|follower)\.replication\.throttled\.|remote\.|local\.retention\.|confluent\.|redpanda\.)/
 
 const schemaConfig = /^confluent\.(key|value)\.(schema\.validation|subject\.name\.strategy)$/
 
 /**
- * A link does not copy the configs for replication, placement, throttles and tiering, because they depend on a
- * cluster's hardware. It copies schema validation configs only if it also copies schemas, because validation would
- * otherwise reject every record.
+ * Whether only the source can change a mirror's config. The configs for replication, placement, throttles and tiering
+ * depend on a cluster's hardware, so an operator may set them here, and a link copies some of them as a `Setting`. It
+ * copies schema validation configs only if it also copies schemas, because validation would otherwise reject every record.
  */
 export function isCopiedConfig(
   key: string,

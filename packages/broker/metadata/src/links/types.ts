@@ -1,5 +1,6 @@
 import type { TopicId } from '@gregor/base'
 import type { Acl } from '../acls/acl.ts'
+import type { ConfigRecord } from '../config-record.ts'
 import type { StoredCut } from './cuts.ts'
 
 /** A link copies topics from another cluster, which is called the source. Links are stored as JSON. */
@@ -179,6 +180,12 @@ export interface MirrorTransition extends Pick<Mirror, 'topicId' | 'state' | 'pr
   readonly from: readonly MirrorState[]
 }
 
+/**
+ * A value that either a link or an operator may set, in its stored form: a quota, a SCRAM credential, or a topic config
+ * that depends on the cluster. An undefined value removes it.
+ */
+export type Setting = Omit<ConfigRecord, 'type'>
+
 /** A request to the active controller. Each change is one metadata entry, so it takes effect entirely or not at all. */
 export type LinkChange =
   /** Raises `gregor.version` to 4 if necessary. Repeating an identical request succeeds. */
@@ -190,7 +197,13 @@ export type LinkChange =
       readonly topics: readonly NewMirror[]
       readonly removedAcls: readonly Acl[]
     }
-  | { readonly kind: 'update-link'; readonly name: string; readonly fields: Partial<Omit<Link, 'name'>> }
+  | {
+      readonly kind: 'update-link'
+      readonly name: string
+      readonly fields: Partial<Omit<Link, 'name'>>
+      /** The fields to remove, because JSON has no undefined. */
+      readonly unset?: readonly ('client' | 'bytesPerSecond')[]
+    }
   /** Rejected while any of the link's topics is read-only. Topics and ACLs are kept. */
   | { readonly kind: 'delete-link'; readonly name: string }
   | { readonly kind: 'add-mirror'; readonly link: string; readonly topic: NewMirror }
@@ -219,6 +232,8 @@ export type LinkChange =
     }
   /** Replaces the ACLs that the link owns with this list. An ACL that the link did not create is never removed. */
   | { readonly kind: 'copy-acls'; readonly link: string; readonly acls: readonly Acl[] }
+  /** Stores or removes each setting, unless an operator or another link has given it its value. */
+  | { readonly kind: 'copy-settings'; readonly link: string; readonly settings: readonly Setting[] }
   /** Replaces an earlier incident with the same code, topic and partition. */
   | { readonly kind: 'add-incident'; readonly link: string; readonly incident: LinkIncident }
   /** Replaces all recovery points of the link. */

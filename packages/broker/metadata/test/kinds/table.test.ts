@@ -147,6 +147,7 @@ const pins = [
     [1032, 'dr', 'lost t ', '{"code":"lost","message":"m","nextStep":"n","topic":"t","atMs":1}']
   ),
   pin(kinds.aclOwners, [aclText(acl), 'dr'], [1033, '[2,3,"orders","User:a","*",3,3]', 'link', 'dr']),
+  pin(kinds.settingOwners, ['2 orders', 'k', { link: 'dr', digest: 'd' }], [1038, '2 orders', 'k', 'dr d']),
   pin(kinds.ambiguousProducerIdsEnd, [2000], [1034, '', 'end', '2000']),
   pin(kinds.recoveryPoints, ['dr', topicId, [3]], [1040, 'dr', topicId, '3']),
   pin(kinds.recoveryPoints, ['dr', TopicId('late'), [1, 100]], [1040, 'dr', 'late', '1 100']),

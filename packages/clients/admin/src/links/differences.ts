@@ -13,10 +13,16 @@ export const differenceCodes: readonly string[] = [
   'missing-users',
   'not-applied',
   'not-compared',
+  'quota-differs',
+  'quota-not-copied',
+  'quotas-not-read',
   'records-differ',
   'schema-not-copied',
   'source-topic-recreated',
-  'topic-exists'
+  'tokens-not-copied',
+  'topic-exists',
+  'upgrade-unfinished',
+  'user-differs'
 ]
 
 export const topicProblems = (description?: string) =>

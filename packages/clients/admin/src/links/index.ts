@@ -1,6 +1,6 @@
 export { failOverLink, promoteLink, reverseLink } from './change-sides.ts'
 export { differenceCodes } from './differences.ts'
-export { acknowledgeIncidents, createLink, deleteLink, pauseLink, resumeLink } from './manage.ts'
+export { acknowledgeIncidents, alterLink, createLink, deleteLink, pauseLink, resumeLink } from './manage.ts'
 export { asSentence, type Refusal, refusalError, refusalOf } from './refusal.ts'
 export { describeLinks, type LinkStatus } from './status.ts'
 export { verifyLink } from './verify.ts'

@@ -30,6 +30,29 @@ export const createLink = nodeOperation({
   result: s.object({ ...resultFields, sourceClusterId: s.string() })
 })
 
+export const alterLink = nodeOperation({
+  ...common,
+  name: 'link alter',
+  summary: 'Changes the settings that are given, after the checks of `link create`. A list replaces the earlier list.',
+  route: 'POST /links/{name}/alter',
+  input: s.object({
+    ...changeFields,
+    bootstrap: s.optional(bootstrapField),
+    client: connectionFields.client,
+    bytesPerSecond: s.optional(s.integer('The limit for each broker.', { min: 1 })),
+    unset: s.optional(s.array(s.oneOf(['client', 'bytesPerSecond']), 'The settings to remove.')),
+    topics: s.optional(s.array(s.name(), 'Topic names, in which `*` matches any text.', { min: 1 })),
+    excludedTopics: selectionFields.excludedTopics,
+    groups: s.optional(s.array(s.name(), 'The groups whose offsets are copied.'))
+  }),
+  result: s.object({
+    ...resultFields,
+    topics: s.array(s.string(), 'The topics that the link starts to copy.'),
+    stopped: s.array(s.string(), 'The mirrors that stop, because the patterns no longer match them.'),
+    changed: s.array(s.string(), 'The fields whose values differ from before.')
+  })
+})
+
 export const pauseLink = nodeOperation({
   ...common,
   name: 'link pause',

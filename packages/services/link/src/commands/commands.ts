@@ -4,6 +4,7 @@ import { type Link, linkManagerOf } from '@gregor/metadata'
 import type { LinkPart } from '../parts.ts'
 import { openSource } from '../source.ts'
 import { Verifications } from '../verify/verifications.ts'
+import { alter } from './alter.ts'
 import { type CommandContext, interrupted, problem, RefusedError, requireLink } from './context.ts'
 import { create } from './create.ts'
 import { releaseOrphans } from './deleted-topics.ts'
@@ -163,6 +164,8 @@ function dispatch(
   switch (command.kind) {
     case 'create':
       return create(context, command)
+    case 'alter':
+      return alter(context, command)
     case 'pause':
       return pauseLink(context, command)
     case 'resume':

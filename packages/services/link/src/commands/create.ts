@@ -5,9 +5,7 @@ import {
   type Link,
   type LinkProblem,
   MIRROR_CONFIG,
-  type MirrorDescription,
-  mirrorsOf,
-  topicNameProblem
+  type MirrorDescription
 } from '@gregor/metadata'
 import { ErrorCode } from '@gregor/protocol'
 import { nameMatcher, schemasTopic, topicMatcher } from '../state/select-topics.ts'
@@ -16,6 +14,7 @@ import { SourceRegistry } from '../state/source-registry.ts'
 import { ProblemError } from '../state/task.ts'
 import { endWithoutSchemas } from '../state/unused-schemas-topic.ts'
 import { checkFromAllBrokers } from './check-source.ts'
+import { configWarnings } from './config-warnings.ts'
 import {
   atSource,
   type CommandContext,
@@ -28,8 +27,15 @@ import {
 } from './context.ts'
 import { describeTopicAcls } from './fence.ts'
 import { changeResult } from './manage.ts'
-import { namesOf, POLL_MS } from './mirrors.ts'
-import { listSourceTopics, missingPermissions, readJsonConfig, type SourceTopic } from './source-topics.ts'
+import { namedMirrors, namesOf, POLL_MS } from './mirrors.ts'
+import { patternWarnings, requireTopicPatterns, unmatchedAmong } from './patterns.ts'
+import {
+  listSourceGroups,
+  listSourceTopics,
+  missingPermissions,
+  readJsonConfig,
+  type SourceTopic
+} from './source-topics.ts'
 import type { LinkCommand, LinkResults, LinkSettings } from './types.ts'
 
 /** How long the command waits for the mirrors to be created, so that the next command in a script can use them. */
@@ -39,7 +45,7 @@ export async function create(context: CommandContext, command: LinkCommand<'crea
   const { name, bootstrap, client } = command
   validate(name, command)
   if (context.image.links.get(name) !== undefined) {
-    const nextStep = `Choose another name, or first run \`gregor link delete ${name}\`.`
+    const nextStep = `Choose another name. To change its settings, run \`gregor link alter ${name}\`.`
     refuseIfAny([problem('link-exists', `link ${name} already exists`, nextStep)])
   }
   const { sourceClusterId, warnings } = await checkFromAllBrokers(context, { name, bootstrap, client })
@@ -60,18 +66,24 @@ export async function create(context: CommandContext, command: LinkCommand<'crea
     forwardsWrites: command.forwardsWrites ?? false,
     bytesPerSecond: command.bytesPerSecond
   }
-  const found = await withSource(context, link, (source) => atSource(link, checkTopics(context, source, link)))
+  const found = await withSource(context, link, (source) =>
+    atSource(link, checkTopics(context, source, link, { given: { ...command, topics: link.topics } }))
+  )
   if (isRegistryTaken && found.hasSchemas) warnings.push(schemasNotCopied)
   if (command.dryRun !== true) {
     await context.change({ kind: 'create-link', link })
-    const deadlineMs = context.clock.monotonicMs() + MIRRORS_TIMEOUT_MS
-    while (mirrorsOf(context.image, name).length < found.topics.length && context.clock.monotonicMs() < deadlineMs)
-      await wait(context, POLL_MS)
-    const missing = found.topics.filter((topic) => context.image.topicByName(topic) === undefined)
-    const nextStep = `\`gregor link status ${name}\` shows the progress, and any problem.`
-    warnings.push(...problemOf(missing, 'mirrors-pending', 'these mirrors have not been created yet', nextStep))
+    warnings.push(...(await awaitMirrors(context, name, found.topics)))
   }
   return { ...changeResult(command, found.topics, [...warnings, ...found.warnings]), sourceClusterId }
+}
+
+/** Returns a warning for the mirrors that are late. */
+export async function awaitMirrors(context: CommandContext, link: string, topics: readonly string[]) {
+  const deadlineMs = context.clock.monotonicMs() + MIRRORS_TIMEOUT_MS
+  const missing = (): string[] => topics.filter((topic) => context.image.topicByName(topic) === undefined)
+  while (missing().length > 0 && context.clock.monotonicMs() < deadlineMs) await wait(context, POLL_MS)
+  const nextStep = `\`gregor link status ${link}\` shows the progress, and any problem.`
+  return problemOf(missing(), 'mirrors-pending', 'these mirrors have not been created yet', nextStep)
 }
 
 /** Rejects settings that are wrong regardless of the clusters' state. */
@@ -85,9 +97,7 @@ export function validate(name: string, { bootstrap, topics, excludedTopics = [],
   } catch (error) {
     throw error instanceof InvalidInputError ? invalid(error.message, "Correct the source's addresses.") : error
   }
-  for (const pattern of [...(topics ?? []), ...excludedTopics])
-    if (topicNameProblem(pattern.replaceAll('*', 'x')) !== undefined)
-      throw invalid(`"${pattern}" cannot match a topic`, 'Use a topic name, in which * matches any text.')
+  requireTopicPatterns([...(topics ?? []), ...excludedTopics])
   if (
     typeof schemas === 'object' &&
     !(/^https?:\/\/[^@]+$/.test(schemas.registryUrl) && URL.canParse(schemas.registryUrl))
@@ -116,13 +126,31 @@ const schemasClash = problem(
   "Use --schemas with the URL of the source's registry, or --schemas none."
 )
 
-async function checkTopics(context: CommandContext, source: Source, link: Link) {
+interface Checked {
+  /** The patterns that the command has named. */
+  readonly given: Pick<LinkSettings, 'topics' | 'excludedTopics' | 'groups'>
+  /** The link's settings until now, if it exists. */
+  readonly before?: Link
+}
+
+/** Checks the link against the source. Returns the topics that it starts to copy. */
+export async function checkTopics(context: CommandContext, source: Source, link: Link, { given, before }: Checked) {
   const all = await listSourceTopics(source)
+  const { topics: patterns = [], excludedTopics = [], groups = [] } = given
+  const namedGroups = groups.filter((pattern) => pattern !== '*')
+  const warnings = [
+    ...patternWarnings('topic', patterns, namesOf(all)),
+    ...patternWarnings('exclusion', excludedTopics, namesOf(all)),
+    ...patternWarnings('group', namedGroups, namedGroups.length === 0 ? [] : await listSourceGroups(source))
+  ]
   const isCopied = topicMatcher(link)
-  const topics = all.filter(({ topic }) => isCopied(topic))
+  const wasCopied = before === undefined ? () => false : topicMatcher(before)
+  const mirrors = new Set(before && namesOf(namedMirrors(context, link.name)))
+  const selected = all.filter(({ topic }) => isCopied(topic))
+  const topics = selected.filter(({ topic }) => !wasCopied(topic) && !mirrors.has(topic))
   const names = namesOf(topics)
-  const unmatched = link.topics.filter((pattern) => !names.some(nameMatcher([pattern])))
-  const denied = missingPermissions(topics, link)
+  const unmatched = unmatchedAmong(patterns, namesOf(selected))
+  const denied = missingPermissions(selected, link)
   const cycles = denied.length > 0 ? [] : await cyclesAmong(context, source, names)
   refuseIfAny([
     ...denied,
@@ -141,9 +169,15 @@ async function checkTopics(context: CommandContext, source: Source, link: Link) 
       clashesAmong(context, topics).filter((name) => name !== schemasTopic && !cycles.includes(name))
     )
   ])
-  const nextStep =
-    "Check that the pattern is correct and that the link's user is allowed to describe the topics. Matching topics that are created later will be copied."
-  const warnings = problemOf(unmatched, 'no-matching-topic', 'no topic at the source matches these patterns', nextStep)
+  warnings.push(
+    ...problemOf(
+      unmatched.filter((pattern) => namesOf(all).some(nameMatcher([pattern]))),
+      'no-matching-topic',
+      'these patterns match only topics that are internal or excluded',
+      'Matching topics that are created later will be copied.'
+    ),
+    ...(await configWarnings(context, source, link, topics))
+  )
   return { topics: names, warnings, hasSchemas: all.some(({ topic }) => topic === schemasTopic) }
 }
 

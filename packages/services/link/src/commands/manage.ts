@@ -11,6 +11,7 @@ import {
   move,
   namedMirrors,
   namesOf,
+  NOT_SELECTED,
   partitionsOf,
   selectReadOnly
 } from './mirrors.ts'
@@ -63,7 +64,16 @@ export async function resumeLink(context: CommandContext, command: LinkCommand<'
   if (state === 'paused' && !isWholeLink(command))
     refuseIfAny([problem('paused', 'the whole link is paused', `Run \`gregor link resume ${name}\` without topics.`)])
   const selected = selectReadOnly(context, name, command).filter((one) => !(isWholeLink(command) && isOrphan(one)))
-  const mirrors = inState(selected, 'paused', 'stopped')
+  const dropped = selected.filter(({ problem: why }) => why?.code === NOT_SELECTED)
+  const stayStopped = problemOf(
+    namesOf(dropped),
+    NOT_SELECTED,
+    "these topics stay stopped, because they do not match the link's patterns",
+    `Select them again with \`gregor link alter ${name}\`.`
+  )
+  if (!isWholeLink(command)) refuseIfAny(stayStopped)
+  const wanted = selected.filter((mirror) => !dropped.includes(mirror))
+  const mirrors = inState(wanted, 'paused', 'stopped')
   const linkState = state === 'paused' ? 'running' : undefined
   if (command.dryRun !== true)
     await move(context, name, mirrors, () => ({ from: ['paused', 'stopped'], state: 'copying' }), linkState)
@@ -73,7 +83,7 @@ export async function resumeLink(context: CommandContext, command: LinkCommand<'
     'copying had stopped for these topics, and will stop again if the cause has not been fixed',
     `Check \`gregor link status ${name}\` in a few seconds.`
   )
-  return changeResult(command, namesOf(state === 'paused' ? selected : mirrors), warnings)
+  return changeResult(command, namesOf(state === 'paused' ? wanted : mirrors), [...warnings, ...stayStopped])
 }
 
 export async function acknowledge(

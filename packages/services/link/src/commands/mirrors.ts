@@ -11,6 +11,7 @@ import {
 import { nameMatcher } from '../state/select-topics.ts'
 import type { PartitionReport } from '../reports.ts'
 import { type CommandContext, problemOf, RefusedError, wait } from './context.ts'
+import { checkPatterns, requireTopicPatterns, unmatchedAmong } from './patterns.ts'
 import type { PartitionEnd, TopicSelection } from './types.ts'
 
 export interface NamedMirror extends Mirror {
@@ -19,6 +20,9 @@ export interface NamedMirror extends Mirror {
 
 /** Keyed by `partitionText`. */
 export type Reports = ReadonlyMap<string, PartitionReport>
+
+/** The problem of a mirror that `link alter` has stopped. */
+export const NOT_SELECTED = 'topic-not-selected'
 
 export const POLL_MS = 20
 /** How long a command waits for the partitions' leaders to apply its change. It allows for a leader election. */
@@ -46,7 +50,10 @@ export function select<Item extends { readonly topic: string }>(
   link: string
 ): Item[] {
   const names = namesOf(items)
-  const unmatched = [...topics, ...excludedTopics].filter((pattern) => !names.some(nameMatcher([pattern])))
+  requireTopicPatterns([...topics, ...excludedTopics])
+  checkPatterns('topic', topics, names)
+  checkPatterns('exclusion', excludedTopics, names)
+  const unmatched = unmatchedAmong([...topics, ...excludedTopics], names)
   const nextStep = `\`gregor link status ${link}\` lists the topics. Run it against the cluster that has the link.`
   const [unknown] = problemOf(unmatched, 'no-such-mirror', `link ${link} has no topic that matches`, nextStep)
   if (unknown !== undefined) throw new RefusedError('not-found', unknown)

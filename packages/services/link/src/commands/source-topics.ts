@@ -3,6 +3,7 @@ import { ConfigResourceType } from '@gregor/config'
 import { AclOperation, type Link, type LinkProblem } from '@gregor/metadata'
 import { ErrorCode } from '@gregor/protocol'
 import { DescribeConfigsApi } from '@gregor/protocol/messages/describe-configs'
+import { ListGroupsApi } from '@gregor/protocol/messages/list-groups'
 import { MetadataApi, type MetadataResponseTopic } from '@gregor/protocol/messages/metadata'
 import type { Source } from '../source.ts'
 import { schemasTopic } from '../state/select-topics.ts'
@@ -26,6 +27,18 @@ export async function listSourceTopics({ cluster }: Source): Promise<SourceTopic
     .filter(({ isInternal, name }) => !isInternal || name === schemasTopic)
     .map((topic) => ({ ...topic, topic: topic.name ?? '' }))
     .sort((a, b) => (a.topic < b.topic ? -1 : 1))
+}
+
+/** Returns the groups that the link's user may describe, sorted by name. */
+export async function listSourceGroups({ cluster }: Source): Promise<string[]> {
+  const lists = await Promise.all(
+    Array.from((await cluster.brokers()).keys(), async (id) => {
+      const { errorCode, groups } = await (await cluster.broker(id)).request(ListGroupsApi, {})
+      checked(errorCode, 'the list of groups')
+      return groups.map(({ groupId }) => groupId)
+    })
+  )
+  return lists.flat().sort()
 }
 
 export function missingPermissions(

@@ -151,7 +151,7 @@ function delays(context: CommandContext, { name, state }: Link, { mirrors, repor
         behind,
         'behind',
         `a failover would lose more than ${duration(BEHIND_MS)} of writes to these topics`,
-        `${watch} If it does not, check the link's rate limit and the network between the clusters.`
+        `${watch} If it does not, check the network between the clusters, and the link's rate limit, which \`gregor link alter ${name} --rate\` changes.`
       )
     ),
     ...about([], isSilent ? [problem('source-not-contacted', 'the source has not responded yet', watch)] : [])

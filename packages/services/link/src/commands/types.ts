@@ -4,6 +4,7 @@ import type * as admin from '@gregor/admin/links'
 /** The admin operations define the input and the result of each command. */
 interface Operations {
   readonly create: typeof admin.createLink
+  readonly alter: typeof admin.alterLink
   readonly status: typeof admin.describeLinks
   readonly verify: typeof admin.verifyLink
   readonly pause: typeof admin.pauseLink

@@ -64,7 +64,10 @@ export class LinkCopier {
     const before = context.link
     context.link = link
     context.rate.setRate(link.bytesPerSecond ?? NO_LIMIT, context.ports.clock.monotonicMs())
-    if (!hasSameSource(before, link)) this.#closeSource()
+    if (!hasSameSource(before, link)) {
+      this.#closeSource()
+      for (const partition of this.#waiting) partition.retryAtMs = 0
+    }
     if (before.state === link.state) return
     for (const partition of this.partitions()) if (partition.mirror.state === 'copying') partition.restart()
   }

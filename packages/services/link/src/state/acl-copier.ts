@@ -1,4 +1,4 @@
-import { checked, type Cluster, unlessFailed } from '@gregor/client'
+import { checked, type Cluster } from '@gregor/client'
 import {
   type Acl,
   AclOperation,
@@ -13,12 +13,10 @@ import {
   type Mirror,
   ownedAclsOf,
   principalParts,
-  scramMechanismsOf,
   wildcard
 } from '@gregor/metadata'
 import { ErrorCode } from '@gregor/protocol'
 import { DescribeAclsApi } from '@gregor/protocol/messages/describe-acls'
-import { DescribeUserScramCredentialsApi } from '@gregor/protocol/messages/describe-user-scram-credentials'
 import type { LinkPorts } from '../ports.ts'
 import { ownDenials, unequalAcls } from './acl-differences.ts'
 import { type LocalState, selectAcls } from './acl-selection.ts'
@@ -30,12 +28,13 @@ const notEnforced: Problem = {
   nextStep: 'Set authorizer.class.name on every broker before clients move to this cluster.'
 }
 
-/** Copies ACLs, and finds the users that cannot log in to this cluster. Passwords cannot be read from the source. */
+/** Copies ACLs. It removes only those that it has created. */
 export class AclCopier implements Task {
   readonly intervalMs = 2000
   readonly #ports: LinkPorts
+  /** The users to whom the copied ACLs allow something. */
+  users: readonly string[] = []
   #differences: readonly Problem[] = []
-  #sourceUsers: readonly string[] = []
 
   constructor(ports: LinkPorts) {
     this.#ports = ports
@@ -44,10 +43,6 @@ export class AclCopier implements Task {
   isNeeded = (link: Link): boolean => link.state === 'running' && link.copiesAcls
 
   differences = (): readonly Problem[] => this.#differences
-
-  missingUsers(): string[] {
-    return this.#sourceUsers.filter((user) => scramMechanismsOf(this.#ports.image, user).length === 0)
-  }
 
   async compare(comparison: Comparison): Promise<Problem[]> {
     const { found, acls } = await this.#read(comparison)
@@ -64,7 +59,7 @@ export class AclCopier implements Task {
   }
 
   async run(round: Round): Promise<readonly Problem[]> {
-    const { link, source } = round
+    const { link } = round
     const { image, local } = this.#ports
     const { found, acls, problems } = await this.#read(round)
     // If the source's authorizer has been turned off, the ACLs that were copied stay in force.
@@ -72,8 +67,7 @@ export class AclCopier implements Task {
     const named = acls
       .filter(({ permission, principal }) => permission === AclPermission.allow && principal !== anonymousPrincipal)
       .map(({ principal }) => principalParts(principal).name)
-    const users = new Set([...named, ...(await scramUsersAt(source.cluster))])
-    this.#sourceUsers = [...users].filter((user) => user !== wildcard).sort()
+    this.users = [...new Set(named)].filter((user) => user !== wildcard)
     const isEnforced =
       acls.length === 0 ||
       (await locally('read its ACLs', describeAcls(local.cluster, anonymousPrincipal))) !== undefined
@@ -126,10 +120,4 @@ async function describeAcls(cluster: Cluster, principalFilter: string | null): P
   return resources.flatMap(({ acls, ...resource }) =>
     acls.map(({ permissionType: permission, ...entry }) => ({ ...resource, ...entry, permission }))
   )
-}
-
-/** A source before Kafka 2.7 cannot list its users (KIP-554), and a hosted source may refuse to. */
-async function scramUsersAt(cluster: Cluster): Promise<string[]> {
-  const response = await unlessFailed(cluster.request(DescribeUserScramCredentialsApi, { users: null }))
-  return response?.results.filter(({ errorCode }) => errorCode === ErrorCode.NONE).map(({ user }) => user) ?? []
 }

@@ -10,6 +10,7 @@ import { GroupConfigCopier } from './group-config-copier.ts'
 import { LateCommits } from './offsets/late-commits.ts'
 import { OffsetCopier } from './offsets/offset-copier.ts'
 import { SchemaCopier } from './schema-copier.ts'
+import { UserCopier } from './settings/user-copier.ts'
 import { strandedProblems, strandedRanges } from './stranded.ts'
 import type { Comparison } from './task.ts'
 import { TaskRunner } from './task-runner.ts'
@@ -20,7 +21,7 @@ export class LinkSync {
   readonly #context: LinkContext
   readonly #link: string
   readonly #startMs: number
-  readonly #acls: AclCopier
+  readonly #users: UserCopier
   readonly #offsets: OffsetCopier
   readonly #differences: KnownDifferences
   readonly #runners: Readonly<Record<'topics' | 'offsets', TaskRunner> & Record<string, TaskRunner>>
@@ -30,11 +31,13 @@ export class LinkSync {
     this.#link = link
     this.#startMs = context.clock.monotonicMs()
     const topics = new TopicCopier(context)
-    this.#acls = new AclCopier(context)
+    const acls = new AclCopier(context)
+    this.#users = new UserCopier(context, () => acls.users)
     this.#offsets = new OffsetCopier(context, topics.isRejected)
     this.#runners = {
       topics: new TaskRunner(context, link, topics),
-      acls: new TaskRunner(context, link, this.#acls),
+      acls: new TaskRunner(context, link, acls),
+      users: new TaskRunner(context, link, this.#users),
       schemas: new TaskRunner(context, link, new SchemaCopier(context)),
       groupConfigs: new TaskRunner(context, link, new GroupConfigCopier(context)),
       offsets: new TaskRunner(context, link, this.#offsets),
@@ -60,7 +63,7 @@ export class LinkSync {
     return {
       contactAgeMs: contactMs === -Infinity ? undefined : this.#context.clock.monotonicMs() - contactMs,
       ...this.#offsets.report(),
-      missingUsers: this.#acls.missingUsers(),
+      missingUsers: this.#users.missingUsers(),
       problems: [...new Map(problems).values(), ...strandedProblems(this.#link, this.#stranded())],
       differences: this.#differences.list()
     }
@@ -81,6 +84,10 @@ export class LinkSync {
   }
 
   compare = (comparison: Comparison): Promise<StateComparison> => compareState(this.#runners, comparison)
+
+  onLinkChanged(link: Link): void {
+    for (const runner of Object.values(this.#runners)) runner.onLinkChanged(link)
+  }
 
   measure(): void {
     const { metrics, image, clock } = this.#context

@@ -68,9 +68,11 @@ export class LinkStateCopier implements StateCopier {
     const isManager = !this.#isStopped && linkManagerOf(image) === nodeId
     const names = new Set(isManager ? image.links.values().map(({ name }) => name) : [])
     for (const [name, sync] of this.#links) {
-      if (names.has(name)) continue
-      this.#links.delete(name)
-      sync.stop()
+      if (names.has(name)) sync.onLinkChanged(image.links.get(name)!)
+      else {
+        this.#links.delete(name)
+        sync.stop()
+      }
     }
     for (const name of names) if (!this.#links.has(name)) this.#links.set(name, new LinkSync(this.#context, name))
   }

@@ -91,6 +91,11 @@ export class TaskRunner {
     return this.#oneAtATime.run(async () => void (await this.#run(link, finalTopics)))
   }
 
+  /** Ends a round that is waiting for a response from addresses that the link no longer has. */
+  onLinkChanged(link: Link): void {
+    if (this.#open !== undefined && !hasSameSource(this.#open.link, link)) this.#close()
+  }
+
   /** Does not wait for the current round, which may be connecting to a source that never responds. */
   stop(): void {
     this.#stop.abort()

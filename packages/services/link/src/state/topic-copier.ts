@@ -17,7 +17,8 @@ import { leaderEpochsOf } from './offsets/source-ends.ts'
 import { sourceProblem } from '../source.ts'
 import { compareConfigs } from '../verify/compare-configs.ts'
 import { readBrokerSettings } from './local-config.ts'
-import { schemasTopic, selectTopics } from './select-topics.ts'
+import { schemasTopic, selectTopics, topicMatcher } from './select-topics.ts'
+import { fewestReplicas, TopicSettings } from './settings/topic-settings.ts'
 import {
   type Comparison,
   forEachConcurrently,
@@ -43,7 +44,6 @@ type SourceTopic = MetadataResponseTopic & { readonly name: string }
 const CONFIGS_PER_REQUEST = 500
 /** A topic must be gone for this long before its mirror stops. */
 const CONFIRMATION_MS = 1500
-const UNSUPPORTED_CONFIG = 'config-not-copied'
 const MAKE_ROOM = "Save the records that you need, and delete the topic here. The link then copies the source's topic."
 /** While the source's configs are unknown, this cluster's defaults must not remove any records. */
 const keepingConfigs = { 'cleanup.policy': 'delete', 'retention.ms': '-1', 'retention.bytes': '-1' }
@@ -58,9 +58,11 @@ export class TopicCopier implements Task {
   #uncopied: readonly Problem[] = []
   #goneSinceMs = new Map<TopicId, number>()
   #rotation = 0
+  readonly #settings: TopicSettings
 
   constructor(ports: LinkPorts) {
     this.#ports = ports
+    this.#settings = new TopicSettings(ports)
   }
 
   compare = (comparison: Comparison): Promise<Problem[]> => compareConfigs(this.#ports, comparison)
@@ -74,7 +76,7 @@ export class TopicCopier implements Task {
     const recreated = [...mirrorTopics(this.#ports.image, link.name)].flatMap(([topic, { mirror }]) =>
       mirror.problem?.code === 'source-topic-recreated' ? { ...mirror.problem, topic } : []
     )
-    return [...recreated, ...this.#uncopied]
+    return [...recreated, ...this.#uncopied, ...this.#settings.differences()]
   }
 
   async run(round: Round): Promise<Problem[]> {
@@ -109,7 +111,7 @@ export class TopicCopier implements Task {
     await this.#copy(round, current)
     for (const { name } of current) {
       const problem = this.#problems.get(name)
-      if (problem !== undefined && problem.code !== UNSUPPORTED_CONFIG) throw new ProblemError(problem)
+      if (problem !== undefined) throw new ProblemError(problem)
     }
     return []
   }
@@ -153,7 +155,8 @@ export class TopicCopier implements Task {
 
   async #copy({ link, source }: Round, topics: readonly SourceTopic[]): Promise<void> {
     if (topics.length === 0) return
-    const convert = configConverter(link, await readBrokerSettings(this.#ports))
+    const brokerSettings = await readBrokerSettings(this.#ports)
+    const convert = configConverter(link, brokerSettings)
     for (const chunk of chunksOf(topics, CONFIGS_PER_REQUEST)) {
       const resources = chunk.map(({ name }) => ({
         resourceType: ConfigResourceType.topic,
@@ -166,9 +169,14 @@ export class TopicCopier implements Task {
         if (source.stopping.aborted) return
         const result = described.get(topic.name)
         const converted = result?.errorCode === ErrorCode.NONE ? convert(result.configs) : undefined
-        const problem = await this.#apply(link, topic, converted?.configs, result?.errorCode).then(
-          () =>
-            converted === undefined ? unreadConfigs(link, topic.name, result) : rejectedConfigs(topic.name, converted),
+        const replicas = fewestReplicas(topic.partitions.map(({ replicaNodes }) => replicaNodes))
+        const found = converted && { ...converted, name: topic.name, replicas, configs: result!.configs }
+        // A new retention may be refused until the local retention has followed it.
+        const applying = this.#apply(link, topic, converted?.configs, result?.errorCode).finally(
+          () => found && this.#settings.copy(link, found, brokerSettings)
+        )
+        const problem = await applying.then(
+          () => (converted === undefined ? unreadConfigs(link, topic.name, result) : undefined),
           (error: unknown) => ({
             ...localProblem(`copy topic ${topic.name}`, error),
             ...(error instanceof KafkaError &&
@@ -203,6 +211,8 @@ export class TopicCopier implements Task {
     const partitions = sourcePartitions.length
     if (local === undefined) {
       if (errorCode === undefined || errorCode === ErrorCode.UNKNOWN_TOPIC_OR_PARTITION) return
+      // The patterns may have been changed during this round.
+      if (!topicMatcher(image.links.get(link.name) ?? link)(name)) return
       const sourceTopicId = topicId === ZERO_TOPIC_ID ? undefined : TopicId(topicId)
       const topic = {
         name,
@@ -285,13 +295,3 @@ const stillInBucket = (topic: string): Omit<Problem, 'code'> => ({
 
 const unreadConfigs = (link: Link, topic: string, result: DescribeConfigsResult | undefined): Problem =>
   topicError(link, topic, result?.errorCode ?? ErrorCode.UNKNOWN_SERVER_ERROR, 'read the configs of')
-
-function rejectedConfigs(topic: string, { rejections }: MirrorConfigs): Problem | undefined {
-  if (rejections.length === 0) return undefined
-  return {
-    code: UNSUPPORTED_CONFIG,
-    message: `Some configs of topic ${topic} are not copied. ${rejections.join('. ')}.`,
-    nextStep:
-      'Records and the other configs are still copied. Remove these configs at the source if you do not need them.'
-  }
-}

@@ -32,7 +32,7 @@ async function copyOnce(
       changes.push(change)
     }
   } as unknown as LinkPorts)
-  const topics = [{ name: 'orders', topicId, partitions: [{ partitionIndex: 0, leaderEpoch: 0 }] }]
+  const topics = [{ name: 'orders', topicId, partitions: [{ partitionIndex: 0, leaderEpoch: 0, replicaNodes: [1] }] }]
   const cluster = { metadata: async () => ({ topics }), request: describing(codes.describe ?? 0) }
   const source = { cluster, stopping: new AbortController().signal }
   const problems = await copier.run({ link: linkWith({ name }), source } as unknown as Round)

@@ -30,6 +30,7 @@ export class CommandWorld {
   /** Called for each extra round of the link's tasks. */
   onRound: (kind: 'final' | 'ordinary') => void = () => {}
   sourceTopics = topics
+  sourceGroups: string[] = []
   sourceEnd: (topic: string) => number = () => 5
   /** The topic that has a new id at the source. */
   recreatedTopic: string | undefined
@@ -94,6 +95,9 @@ export class CommandWorld {
       clock: this.time,
       scheduler: this.time,
       logger: silentLogger,
+      local: {
+        cluster: { broker: async () => ({ request: async () => ({ results: [{ errorCode: 0, configs: [] }] }) }) }
+      },
       dialSource: () => Promise.resolve((address: object) => Promise.resolve(this.#connection(address))),
       checkSourceOn: () => Promise.resolve({ clusterId: 'source' }),
       partitionReports: async () => this.#reports(),
@@ -167,6 +171,7 @@ export class CommandWorld {
         partitions: [{ partitionIndex: 0, errorCode: 0, offset: this.sourceEnd(name) }]
       }))
     }),
+    ListGroups: () => ({ errorCode: 0, groups: this.sourceGroups.map((groupId) => ({ groupId })) }),
     DescribeConfigs: () => ({ results: [] }),
     DescribeAcls: () => ({
       errorCode: this.hasAuthorizer ? 0 : ErrorCode.SECURITY_DISABLED,

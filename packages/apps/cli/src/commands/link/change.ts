@@ -1,5 +1,5 @@
 import type { Session } from '@gregor/admin'
-import { acknowledgeIncidents, createLink, deleteLink, pauseLink, resumeLink } from '@gregor/admin/links'
+import { acknowledgeIncidents, alterLink, createLink, deleteLink, pauseLink, resumeLink } from '@gregor/admin/links'
 import { count } from '@gregor/base/format'
 import type { Report } from '../../report.ts'
 import { type ChangeOptions, changeReport, selection, type SourceOptions, topicsText } from './shared.ts'
@@ -34,6 +34,48 @@ export async function create(
   const what = `${topicsText(json)} from cluster ${json.sourceClusterId}`
   if (json.dryRun) return changeReport(json, `The checks passed. Link ${name} would copy ${what}.`)
   return changeReport(json, `Link ${name} copies ${what}.`, `\`gregor link status ${name}\` shows the progress.`)
+}
+
+/** False stands for the option's `--no-` form. */
+interface AlterOptions {
+  readonly dryRun?: boolean
+  readonly source?: readonly string[]
+  readonly client?: string | false
+  readonly rate?: number | false
+  readonly exclude?: readonly string[] | false
+  readonly groups?: readonly string[] | false
+}
+
+const settingNames: Readonly<Record<string, string>> = {
+  bootstrap: 'addresses',
+  client: 'client file',
+  bytesPerSecond: 'rate',
+  excludedTopics: 'exclusions'
+}
+
+export async function alter(session: Session, name: string, topics: string[], options: AlterOptions): Promise<Report> {
+  const { source, client, rate, exclude, groups } = options
+  const json = await alterLink.run(session, {
+    ...selection(name, topics, {}),
+    dryRun: options.dryRun,
+    bootstrap: source,
+    client: client || undefined,
+    bytesPerSecond: rate || undefined,
+    unset: [
+      ...(client === false ? (['client'] as const) : []),
+      ...(rate === false ? (['bytesPerSecond'] as const) : [])
+    ],
+    excludedTopics: exclude === false ? [] : exclude,
+    groups: groups === false ? [] : groups
+  })
+  const changed = json.changed.map((field) => settingNames[field] ?? field).join(', ')
+  return changeReport(
+    json,
+    changed === ''
+      ? `Link ${name} already has these settings.`
+      : `${json.dryRun ? 'This would change' : 'Changed'} link ${name}: ${changed}.`,
+    json.topics.length === 0 ? '' : `It ${json.dryRun ? 'would also copy' : 'now also copies'} ${topicsText(json)}.`
+  )
 }
 
 export async function pause(session: Session, name: string, topics: string[], options: ChangeOptions): Promise<Report> {

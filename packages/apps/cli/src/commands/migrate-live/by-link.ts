@@ -85,8 +85,8 @@ async function start(session: Session, { name, bootstrap, client, dryRun }: Link
   const { text } = changeReport(
     created,
     `Link ${name} ${dryRun ? 'would copy' : 'copies'} ${topicsText(created)} from Kafka, with the same offsets.`,
-    'It also copies topic configs, ACLs, schemas and group offsets, and forwards writes to Kafka until you promote the link.',
-    'Passwords, quotas, and broker and group configs are not copied. Set them in Gregor before you move the clients.',
+    'It also copies topic configs, ACLs, quotas, schemas and group offsets, and forwards writes to Kafka until you promote the link.',
+    'Passwords, and broker and group configs are not copied. Set them in Gregor before you move the clients.',
     dryRun ? '' : '\nNext: run this command again to see the progress.'
   )
   return { json: { ...created, stage: dryRun ? 'dry-run' : 'created', caughtUp: false }, text }

@@ -41,10 +41,14 @@ export function scramSecretRecords(
 }
 
 /** Removing a user's last credential also removes the user's delegation tokens, so that the user cannot log in. */
-function orphanedTokenRecords({ image }: ControllerState, user: string, changes: readonly Change[]): MetadataRecord[] {
+function orphanedTokenRecords(state: ControllerState, user: string, changes: readonly Change[]): MetadataRecord[] {
   const isRemoved =
-    changes.every((change) => !('saltedPassword' in change)) && changes.length === scramMechanismsOf(image, user).length
-  if (!isRemoved) return []
+    changes.every((change) => !('saltedPassword' in change)) &&
+    changes.length === scramMechanismsOf(state.image, user).length
+  return isRemoved ? tokenRemovals(state, user) : []
+}
+
+export function tokenRemovals({ image }: ControllerState, user: string): MetadataRecord[] {
   return image.delegationTokens
     .values()
     .filter(({ owner }) => owner === principalText('User', user))

@@ -11,7 +11,8 @@ import {
   type MetadataRecord,
   mirrorsOf,
   ownedAclsOf,
-  recoveryPointRecords
+  recoveryPointRecords,
+  releasedSettings
 } from '@gregor/metadata'
 import { ErrorCode } from '@gregor/protocol'
 import { raiseFeature } from '../feature-levels.ts'
@@ -20,6 +21,7 @@ import { PRODUCER_ID_RANGE } from '../producer-ids.ts'
 import type { ControllerState, OperationContext } from '../state.ts'
 import type { Consequences } from '../tier/tier-configs.ts'
 import { copyAcls } from './copy-acls.ts'
+import { copySettings } from './copy-settings.ts'
 import { disownedAcl } from './link-rules.ts'
 import { moveMirrors, raiseEpochs } from './mirror-states.ts'
 import { addMirror, updateMirror } from './mirror-topics.ts'
@@ -51,7 +53,10 @@ function decide(state: ControllerState, change: LinkChange, context: OperationCo
     case 'reverse-link':
       return reverseLink(state, change, context)
     case 'update-link':
-      return withLink(change.name, (link) => ok([kinds.links.record(link.name, { ...link, ...change.fields })]))
+      return withLink(change.name, (link) => {
+        const unset = Object.fromEntries(change.unset?.map((field) => [field, undefined]) ?? [])
+        return ok([kinds.links.record(link.name, { ...link, ...change.fields, ...unset })])
+      })
     case 'delete-link':
       return deleteLink(state, change.name)
     case 'add-mirror':
@@ -64,6 +69,8 @@ function decide(state: ControllerState, change: LinkChange, context: OperationCo
       return raiseEpochs(state, change)
     case 'copy-acls':
       return withLink(change.link, (link) => copyAcls(state, link, change.acls))
+    case 'copy-settings':
+      return withLink(change.link, (link) => copySettings(state, link, change.settings, context))
     case 'add-incident':
       return withLink(change.link, ({ name }) => {
         const oldest = image.incidents
@@ -151,6 +158,7 @@ function deleteLink(state: ControllerState, name: string): Consequences {
   return ok([
     ...withoutIncidents(state, name),
     ...released,
+    ...releasedSettings(image, name),
     ...recoveryPointRecords(image, name, []),
     ...image.cuts.entries(name).flatMap(([, topicId]) => withoutCut(image, name, topicId)),
     kinds.links.record(name, undefined)

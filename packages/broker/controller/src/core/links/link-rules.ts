@@ -6,6 +6,7 @@ import {
   isReadOnly,
   kinds,
   type MetadataRecord,
+  releasedSettings,
   storedRecoveryPointOf,
   type TopicImage
 } from '@gregor/metadata'
@@ -60,7 +61,10 @@ export function disownedAcl({ image }: ControllerState, aclText: string): Metada
 }
 
 /** Returns the records that must precede the removal of a topic that is or was a mirror. */
-export function beforeMirrorRemoval({ image }: ControllerState, { id, partitions }: TopicImage): MetadataRecord[] {
+export function beforeMirrorRemoval(
+  { image }: ControllerState,
+  { id, name, partitions }: TopicImage
+): MetadataRecord[] {
   const mirror = image.mirrors.get(id)
   if (mirror === undefined) return []
   const epoch = partitions.reduce(
@@ -68,6 +72,7 @@ export function beforeMirrorRemoval({ image }: ControllerState, { id, partitions
     image.deletedEpochs.get(id) ?? 0
   )
   return [
+    ...releasedSettings(image, mirror.link, { resourceType: ConfigResourceType.topic, resourceName: name }),
     kinds.deletedEpochs.record(id, epoch),
     kinds.recoveryPoints.record(mirror.link, id, undefined),
     ...withoutCut(image, mirror.link, id),

@@ -10,6 +10,7 @@ import {
   type LinkChange,
   type MetadataRecord,
   type Mirror,
+  mirrorFactor,
   type NewMirror,
   type TopicImage
 } from '@gregor/metadata'
@@ -76,7 +77,7 @@ export function addMirror(
     const message = `The id of topic ${name} belongs to another topic of this cluster, or to a deleted topic that is still in the bucket`
     return reject(ErrorCode.TOPIC_ALREADY_EXISTS, message)
   }
-  const replicationFactor = mirrorFactor(state)
+  const replicationFactor = mirrorFactor(image, state.config.values['default.replication.factor'])
   const partitions = newPartitions(
     state,
     { topicId, first: 0, count: topic.partitions, replicationFactor, sourceEpochs },
@@ -95,12 +96,6 @@ const archiveConfigs = Object.entries({ 'retention.ms': '-1', 'retention.bytes':
 
 const epochAheadOf = (sourceEpochs: NewMirror['sourceEpochs'], partition: number): number =>
   Math.max(0, sourceEpochs?.[partition] ?? 0) + EPOCH_HEADROOM
-
-/** The default of `default.replication.factor` is 1, which would defeat the purpose of a disaster recovery copy. */
-function mirrorFactor({ image, config }: ControllerState): number {
-  const configured = config.values['default.replication.factor']
-  return configured > 1 ? configured : Math.min(3, image.brokers.size)
-}
 
 export function updateMirror(
   state: ControllerState,
