@@ -49,7 +49,7 @@ const messagesOf = async (name: string) => (await statusOf(name)).problems.map((
 const statesOf = async (name: string) => (await statusOf(name)).mirrors.map(({ topic, state }) => `${topic} ${state}`)
 
 async function eventually<Value>(read: () => Promise<Value>, expected: Value): Promise<void> {
-  const isEqual = async () => JSON.stringify(await read()) === JSON.stringify(expected)
+  const isEqual = async () => JSON.stringify(await unlessFailed(read())) === JSON.stringify(expected)
   await until('the value is as expected', isEqual, 30_000).catch(async () => expect(await read()).toEqual(expected))
 }
 
@@ -103,8 +103,12 @@ const committed = (site: TestCluster, topic: string) =>
   withCluster(site, async (cluster) => {
     const values: string[] = []
     const starts = await unlessFailed(offsetsAt(cluster, [{ topic, partition: 0 }], logPlace.earliest))
-    for (let offset = starts?.[0]!.offset, last; offset !== undefined && offset !== last; ) {
-      const fetched = await fetchAt(cluster, { topic, partition: 0, offset }, { bytesMax: 1 << 20, readCommitted: true })
+    for (let offset = starts?.[0]!.offset, last; offset !== undefined && offset !== last;) {
+      const fetched = await fetchAt(
+        cluster,
+        { topic, partition: 0, offset },
+        { bytesMax: 1 << 20, readCommitted: true }
+      )
       values.push(...Array.from(fetched.records, ({ value }) => String(value)))
       ;[last, offset] = [offset, fetched.nextOffset]
     }
@@ -113,7 +117,9 @@ const committed = (site: TestCluster, topic: string) =>
 
 const deleteAll = (topic: string) =>
   withAdmin(kafkaClient(source.bootstrap), async (admin) => {
-    const offset = (await admin.fetchTopicOffsets(topic))[0]!.high
+    // KafkaJS looks up the leader before it has loaded the topic's metadata.
+    await admin.fetchTopicOffsets(topic)
+    const offset = String(await endOf(topic))
     await admin.deleteTopicRecords({ topic, partitions: [{ partition: 0, offset }] })
   })
 
@@ -150,7 +156,9 @@ test('a deleted topic leaves the link healthy, and a promotion says what becomes
   await eventually(differences, ['source-topic-recreated del-again'])
   await caughtUp('del')
   expect(await statusOf('del')).toMatchObject({ healthy: true, lag: 0 })
-  expect((await http(`${urlOf(target)}/metrics`)).text).toContain('gregor_link_partitions{link="del",state="stopped"} 0\n')
+  expect((await http(`${urlOf(target)}/metrics`)).text).toContain(
+    'gregor_link_partitions{link="del",state="stopped"} 0\n'
+  )
   expect((await callOperation(target, 'link promote', { name: 'del' })).text).toContain('source-topic-recreated')
 
   await call(target, 'topics delete', { topic: 'del-again' })

@@ -1,6 +1,10 @@
 import { ZERO_TOPIC_ID } from '@gregor/base'
 import { ErrorCode } from '@gregor/protocol'
-import { CreateTopicsApi, type CreateTopicsRequest, type CreateTopicsResponseInput } from '@gregor/protocol/messages/create-topics'
+import {
+  CreateTopicsApi,
+  type CreateTopicsRequest,
+  type CreateTopicsResponseInput
+} from '@gregor/protocol/messages/create-topics'
 import { splitItems } from '../access/access.ts'
 import { topicServes } from '../metadata/await-image.ts'
 import { hasForwardingLink, refuseLinkedTopics } from '../metadata/linked-topics.ts'

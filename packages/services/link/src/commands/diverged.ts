@@ -43,7 +43,10 @@ export async function divergenceOf(local: ClientContext, points: readonly Partit
 }
 
 /** An epoch can end before the stored promotion point if this cluster later lost records in an unclean election. */
-export async function endsOfEpochs({ cluster }: Pick<ClientContext, 'cluster'>, points: readonly PartitionEnd[]): Promise<Map<string, number>> {
+export async function endsOfEpochs(
+  { cluster }: Pick<ClientContext, 'cluster'>,
+  points: readonly PartitionEnd[]
+): Promise<Map<string, number>> {
   const ends = new Map<string, number>()
   await atLeaders(cluster, points, async (leader, led) => {
     const topics = byTopic(led).map(({ name: topic, items }) => ({

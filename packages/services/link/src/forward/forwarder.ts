@@ -80,7 +80,11 @@ export class Forwarder implements LinkPart {
       const creating = unlessFailed(this.#writerOf(link).createOnFirstUse(topics.map(({ name }) => name)))
       for (const name of (await within(scheduler, CREATION_MS, creating)) ?? []) created.add(name)
     }
-    return claimed.map(({ name, link }) => ({ name, reason: creationRefusal(link, name), isCreated: created.has(name) }))
+    return claimed.map(({ name, link }) => ({
+      name,
+      reason: creationRefusal(link, name),
+      isCreated: created.has(name)
+    }))
   }
 
   /**

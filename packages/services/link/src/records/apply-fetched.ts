@@ -25,7 +25,9 @@ export function failWithCode({ link }: CopyContext, partition: MirrorPartition, 
 /** Adds the markers that compaction has removed at the source. */
 function completed(partition: MirrorPartition, log: MirrorLog, records: Buffer): Buffer {
   if (partition.unended.length === 0) return records
-  partition.unended = openTransactionsOf(log).filter((one) => partition.unended.some((old) => isSameTransaction(old, one)))
+  partition.unended = openTransactionsOf(log).filter((one) =>
+    partition.unended.some((old) => isSameTransaction(old, one))
+  )
   return withAbortMarkers(records, partition.copy.nextOffset, partition.unended)
 }
 
@@ -60,7 +62,9 @@ export function applyFetched(
   }
   partition.hasResponse = true
   if (scanned.bytes > 0) {
-    const appended = log.acceptsRecords ? log.append(completed(partition, log, records.subarray(0, scanned.bytes))) : undefined
+    const appended = log.acceptsRecords
+      ? log.append(completed(partition, log, records.subarray(0, scanned.bytes)))
+      : undefined
     if (appended?.ok !== true) {
       copy.observe(data.highWatermark, sentMs)
       const refusal = appended?.error.message

@@ -298,12 +298,13 @@ export class MirrorPartition implements LogWatcher {
       recoveryPointMs: recoveryMs === undefined ? undefined : Math.ceil(nowMs - recoveryMs),
       isRecoveryPointStored: (recoveryMs !== undefined && copy.recoveryMs === undefined) || undefined,
       skippedPurgedAgeMs: this.skippedPurgedMs && nowMs - this.skippedPurgedMs,
-      openTransactions: openTransactionsOf(log)
-        .map(({ producerId, producerEpoch, currentTransactionStartOffset: firstOffset }) => ({
+      openTransactions: openTransactionsOf(log).map(
+        ({ producerId, producerEpoch, currentTransactionStartOffset: firstOffset }) => ({
           producerId: String(producerId),
           producerEpoch,
           firstOffset
-        })),
+        })
+      ),
       problem:
         this.mirror.problem ??
         failure ??

@@ -10,7 +10,15 @@ import { divergedTopicOf, saveDiverged } from './diverged.ts'
 import type { MirrorPartition } from './mirror-partition.ts'
 import { compactedAtSource, endedAtSource } from './open-transactions.ts'
 import { readOwnLog } from './own-log.ts'
-import { copiedAgain, diverged, expired, localFailure, outcomeUnknown, stillInBucket, tombstonesMissed } from './problems.ts'
+import {
+  copiedAgain,
+  diverged,
+  expired,
+  localFailure,
+  outcomeUnknown,
+  stillInBucket,
+  tombstonesMissed
+} from './problems.ts'
 
 /** A broker with outdated metadata can serve an earlier log, but not for long. */
 const CONFIRM_MS = 3000
@@ -95,28 +103,28 @@ async function saveAndCut(
   const savedIn = divergedTopicOf(mirror.topic)
   const compaction = compactionOf(context, log)
   const isCopiedAgain = compaction !== undefined && !compaction.isArchive
-    // If a later step fails, the next attempt must not write the same records again.
-    const range = `${from} ${to} ${log.lastEpoch}`
-    if (mirror.saved?.range !== range) {
-      await waitForPreferredElection(context, mirror, isCurrent)
-      if (!isCurrent()) return
-      const count = await context.saves.run(() => saveDiverged(context, mirror, { from, to }, isCurrent))
-      mirror.saved = { range, count }
-    }
-    const saved = mirror.saved.count
+  // If a later step fails, the next attempt must not write the same records again.
+  const range = `${from} ${to} ${log.lastEpoch}`
+  if (mirror.saved?.range !== range) {
+    await waitForPreferredElection(context, mirror, isCurrent)
     if (!isCurrent()) return
-    await addIncident(context, mirror, diverged(mirror, { from: commonEnd, to, saved, savedIn, isCopiedAgain }))
-    if (log.config['remote.storage.enable']) await addIncident(context, mirror, stillInBucket(mirror, commonEnd))
-    if (isCopiedAgain && isCurrent()) await forgetRecoveryPoint(context, mirror)
-    if (isCurrent()) await forgetCutAbove(context, mirror, commonEnd)
-    if (!isCurrent()) return
-    const endOffset = isCopiedAgain ? Math.min(commonEnd, log.logStartOffset) : commonEnd
-    if (isCopiedAgain) mirror.copy.appliedRemedy('copy-again')
-    mirror.copy.truncate(endOffset)
-    mirror.forgetStart()
-    mirror.saved = undefined
-    await log.cut(Offset(endOffset), aborted)
-    context.meters.diverged.inc(to - from)
+    const count = await context.saves.run(() => saveDiverged(context, mirror, { from, to }, isCurrent))
+    mirror.saved = { range, count }
+  }
+  const saved = mirror.saved.count
+  if (!isCurrent()) return
+  await addIncident(context, mirror, diverged(mirror, { from: commonEnd, to, saved, savedIn, isCopiedAgain }))
+  if (log.config['remote.storage.enable']) await addIncident(context, mirror, stillInBucket(mirror, commonEnd))
+  if (isCopiedAgain && isCurrent()) await forgetRecoveryPoint(context, mirror)
+  if (isCurrent()) await forgetCutAbove(context, mirror, commonEnd)
+  if (!isCurrent()) return
+  const endOffset = isCopiedAgain ? Math.min(commonEnd, log.logStartOffset) : commonEnd
+  if (isCopiedAgain) mirror.copy.appliedRemedy('copy-again')
+  mirror.copy.truncate(endOffset)
+  mirror.forgetStart()
+  mirror.saved = undefined
+  await log.cut(Offset(endOffset), aborted)
+  context.meters.diverged.inc(to - from)
 }
 
 /**

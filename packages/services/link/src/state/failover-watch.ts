@@ -134,7 +134,8 @@ export class FailoverWatch implements Task {
     this.#storedMs = clock.monotonicMs()
     const known = new Set(before.map(({ topic }) => topic))
     const added = ranges.filter(({ topic }) => !known.has(topic))
-    for (const { code, topic, message } of strandedProblems(name, added)) logger.warn({ link: name, code, topic }, message)
+    for (const { code, topic, message } of strandedProblems(name, added))
+      logger.warn({ link: name, code, topic }, message)
   }
 }
 

@@ -1,4 +1,3 @@
-
 import {
   batchesOf,
   buildEndTransactionBatch,

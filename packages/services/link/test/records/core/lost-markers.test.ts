@@ -9,7 +9,12 @@ const marker = (baseOffset: number, producerId: number, records: (typeof record)
   buildRecordBatch({ baseOffset, leaderEpoch: 3, producerId, transactional: true, control: true, records })
 
 function completed(batches: readonly Buffer[], ...producerIds: number[]): string[] {
-  const open = producerIds.map((producerId) => ({ producerId, producerEpoch: 0, coordinatorEpoch: -1, lastTimestampMs: 1 }))
+  const open = producerIds.map((producerId) => ({
+    producerId,
+    producerEpoch: 0,
+    coordinatorEpoch: -1,
+    lastTimestampMs: 1
+  }))
   const bytes = withAbortMarkers(Buffer.concat(batches), 10, open as ActiveProducer[])
   return Array.from(batchesOf(bytes), ({ baseOffset, attributes, position, producerId, leaderEpoch }) => {
     const isAbort = isControl(attributes) && isAbortMarker(bytes, position)
