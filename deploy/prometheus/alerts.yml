@@ -494,7 +494,7 @@ groups:
         expr: max by (cluster, job, namespace, link) (gregor_link_source_writes_after_failover) > 0
         labels: { severity: critical }
         annotations:
-          summary: 'The old source of link {{ $labels.link }} has accepted writes to {{ $value }} partitions since the failover'
+          summary: 'The old source of link {{ $labels.link }} has records in {{ $value }} partitions that this cluster lacks'
           description: 'Consumers in this cluster do not see these records. Move the remaining producers.'
           runbook_url: docs/runbooks/link-source-written.md
 
