@@ -8,6 +8,7 @@ import { runOk } from '../support/run.ts'
 import { repository } from '../support/sources.ts'
 import { until } from '../support/until.ts'
 
+const program = join(repository, 'node_modules/.bin/gregor')
 let east: TestCluster
 let west: TestCluster
 const eastSettings = { 'group.share.partition.max.record.locks': '1500', 'group.share.max.session.timeout.ms': '90000' }
@@ -21,7 +22,7 @@ afterAll(() => Promise.all([east?.dispose(), west?.dispose()]), 60_000)
 
 async function gregor({ bootstrap }: TestCluster, command: string, ...rest: string[]): Promise<string> {
   const args = [...command.split(' '), '--bootstrap', bootstrap, ...rest]
-  return (await runOk(join(repository, 'node_modules/.bin/gregor'), args)).stdout
+  return (await runOk(program, args)).stdout
 }
 
 /** Returns each message with its attempt. A message that starts with `fail` is retried, and `bad` is rejected. */
@@ -69,10 +70,11 @@ test('a worker at the standby gets nothing, and a group that is deleted at the s
     new RegExp(`^${group} `, 'm').test(await gregor(west, 'groups list'))
   await until('the groups have arrived', async () => (await hasGroup('old')) && hasGroup('jobs'))
   const [standby, own] = await Promise.all([
-    work(west, 'jobs', '--until-idle 2s').catch(() => []),
+    runOk(program, ['queue', 'work', 'jobs', '--until-idle', '2s', '-b', west.bootstrap, '--', 'cat']),
     work(west, 'jobs --group standby-only', '--count 1')
   ])
-  expect({ standby, own }).toEqual({ standby: [], own: ['fail-1 1'] })
+  expect(standby).toMatchObject({ stdout: '', stderr: expect.stringContaining('The topic is a read-only mirror') })
+  expect(own).toEqual(['fail-1 1'])
   await gregor(east, 'groups delete old')
   await until('the group is gone', async () => !(await hasGroup('old')))
 })
@@ -101,3 +103,14 @@ test('a queue moves topic by topic and back, and no finished message runs again'
   await gregor(east, 'link promote dr')
   expect(await work(east, 'jobs', '--until-idle 2s')).toEqual(['fail-2 2'])
 }, 120_000)
+
+test('a dead letter waits until its topic has changed sides too', async () => {
+  await gregor(east, 'queue setup late --partitions 1')
+  await gregor(west, `link reverse dr --source ${east.bootstrap}`)
+  await until('the mirrors exist', async () => (await gregor(west, 'topics list')).includes('dlq.late'))
+  await gregor(west, 'link promote dr late')
+  await gregor(west, 'queue send late bad')
+  expect(await work(west, 'late', '--count 1')).toEqual(['bad 1'])
+  await gregor(west, 'link promote dr')
+  await until('the dead letter is written', async () => (await gregor(west, 'queue dead late')).includes('late-0@0'))
+})

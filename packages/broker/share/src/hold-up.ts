@@ -13,9 +13,6 @@ const LIMITS = {
     'The leader has no memory left for the records of share groups. Reduce the number of waiting records, or raise gregor.memory.max.bytes'
 }
 
-export const COPIED_QUEUE =
-  "The topic is a read-only mirror, and a link copies this group's state from the source. The group gets records once the topic is promoted or failed over. To read the mirror now, use another group"
-
 const stateProblem = (action: 'load' | 'save', problem: string): string =>
   `The leader cannot ${action} the group's state: ${problem.replace(/\.$/, '')}. Run \`gregor doctor\``
 

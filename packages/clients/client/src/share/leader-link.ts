@@ -5,6 +5,7 @@ import { KafkaError } from '../errors.ts'
 import { responseText, unlessFailed } from '../checked.ts'
 import { partitionText } from '../partitions.ts'
 import { readAcquired, type Skipped, type TakeBudget } from './acquired.ts'
+import { worseOf } from './hold-up.ts'
 import type { ConsumerSession, Delivery, Outcome, SharePartition, Verdict } from './deliveries.ts'
 import type { Locks } from './locks.ts'
 import { type Acknowledgement, type FetchLimits, type MemberName, ShareSession } from './share-session.ts'
@@ -176,7 +177,7 @@ export class LeaderLink {
         const at = { topicId, topic, partition }
         if (code !== ErrorCode.NONE)
           faults.push(new KafkaError(`${partitionText(at)}: ${responseText(code, errorMessage)}`, { code }))
-        else if (errorMessage) holdUp ??= `${partitionText(at)}: ${errorMessage}`
+        else if (errorMessage) holdUp = worseOf(holdUp, `${partitionText(at)}: ${errorMessage}`)
         const { records, skipped: own } = readAcquired(bytes, acquiredRecords, budget)
         for (const record of records) {
           const maySurvive = keepsEveryLock || record.key !== null
@@ -191,8 +192,10 @@ export class LeaderLink {
       }
     }
     this.#isSkipping = kinds.has('too-large') && deliveries.length === 0
-    if (this.#session.clock.monotonicMs() < (this.#tooLarge?.untilMs ?? -Infinity)) holdUp ??= this.#tooLarge!.why
-    if (kinds.has('deferred') && deliveries.length === 0) holdUp ??= 'there is no memory left to decompress records'
+    if (this.#session.clock.monotonicMs() < (this.#tooLarge?.untilMs ?? -Infinity))
+      holdUp = worseOf(holdUp, this.#tooLarge!.why)
+    if (kinds.has('deferred') && deliveries.length === 0)
+      holdUp = worseOf(holdUp, 'there is no memory left to decompress records')
     return { deliveries, faults, holdUp, skipped, hasGaps: kinds.has('gap') || kinds.has('too-large') }
   }
 

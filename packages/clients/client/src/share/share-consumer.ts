@@ -8,6 +8,7 @@ import { leadersOf } from '../leaders.ts'
 import { partitionText, type TopicPartition } from '../partitions.ts'
 import { neverAborted } from '../retry.ts'
 import { TakeBudget } from './acquired.ts'
+import { hidesRecords, worseOf } from './hold-up.ts'
 import type { ConsumerSession, Delivery, Outcome, Verdict } from './deliveries.ts'
 import { LeaderLink, lockIsGone } from './leader-link.ts'
 import { Locks } from './locks.ts'
@@ -115,7 +116,7 @@ export class ShareConsumer {
 
   /** Whether the last poll fetched from every assigned partition and saw all available records. */
   get seesAll(): boolean {
-    return this.isAssigned && (this.obstacle ?? this.holdUp) === undefined && !this.#isInGaps
+    return this.isAssigned && this.obstacle === undefined && !hidesRecords(this.holdUp) && !this.#isInGaps
   }
 
   /** Why the last poll did not reach every partition. */
@@ -295,7 +296,7 @@ export class ShareConsumer {
       const fetched = await this.#recordingFailure(this.#linkTo(leader).fetch(partitions, { bytesMax, waitMs }, budget))
       deliveries = deliveries.concat(fetched?.deliveries ?? [])
       this.#faults.push(...(fetched?.faults ?? []))
-      this.#holdUp ??= fetched?.holdUp
+      this.#holdUp = worseOf(this.#holdUp, fetched?.holdUp)
       this.#isInGaps ||= fetched?.hasGaps === true
     }
     return deliveries
@@ -352,7 +353,8 @@ export class ShareConsumer {
     }
     const nowMs = this.#session.clock.monotonicMs()
     this.#outage ??= { sinceMs: nowMs }
-    if (this.#outage.reported === why || nowMs - this.#outage.sinceMs < QUIET_MS) return
+    const mayPass = why !== this.#holdUp || hidesRecords(why)
+    if (this.#outage.reported === why || (mayPass && nowMs - this.#outage.sinceMs < QUIET_MS)) return
     this.#outage = { sinceMs: nowMs, reported: why }
     this.#session.remark(`cannot fetch records (${why}); retrying`)
   }

@@ -46,7 +46,8 @@ export class GroupConfigCopier implements Task {
     return []
   }
 
-  async #copy({ link, source }: Round): Promise<void> {
+  async #copy(round: Round): Promise<void> {
+    const { link, source } = round
     const { image, local } = this.#ports
     const owned = new Set(link.configuredGroups)
     const isWanted = groupMatcher(link)
@@ -92,7 +93,7 @@ export class GroupConfigCopier implements Task {
           : wanted && hasAny(wanted) && !isUsedHere
       )
         configured.add(group)
-      const deadLetters = this.#deadLetterDifference(link, group, wanted?.get(DEAD_LETTER_TOPIC) ?? '', settings)
+      const deadLetters = await this.#deadLetterDifference(round, group, wanted?.get(DEAD_LETTER_TOPIC) ?? '', settings)
       if (deadLetters !== undefined) differ(group, deadLetters)
     }
     if (configured.size !== owned.size || [...configured].some((group) => !owned.has(group))) {
@@ -137,12 +138,12 @@ export class GroupConfigCopier implements Task {
     })
   }
 
-  #deadLetterDifference(
-    link: Link,
+  async #deadLetterDifference(
+    { link, source }: Round,
     group: string,
     name: string,
     settings: ReadonlyMap<string, string>
-  ): Problem | undefined {
+  ): Promise<Problem | undefined> {
     if (name === '') return undefined
     const { image } = this.#ports
     const topic = image.topicByName(name)
@@ -152,7 +153,14 @@ export class GroupConfigCopier implements Task {
       message: `Group ${group} sends its dead letters to ${name}, but ${cause}.`,
       nextStep
     })
-    if (topic === undefined ? !topicMatcher(link)(name) : image.mirrors.get(topic.id) === undefined)
+    // A topic that only this cluster has, as after a reversal, lacks none of the source's dead letters.
+    const isAtSource = async (): Promise<boolean> =>
+      (await source.cluster.metadata([name])).topics[0]?.errorCode !== ErrorCode.UNKNOWN_TOPIC_OR_PARTITION
+    if (
+      topic === undefined
+        ? !topicMatcher(link)(name)
+        : image.mirrors.get(topic.id) === undefined && (await isAtSource())
+    )
       return difference('the link does not copy that topic', `Add the topic with \`gregor link alter ${link.name}\`.`)
     if (!name.startsWith(prefix))
       return difference(
