@@ -179,7 +179,7 @@ test('follows changes, never overwrites a local topic, and keeps the mirror of a
   expect(await b.call('/metrics')).toContain('gregor_link_problems{link="dr"} 1\n')
 })
 
-test("applies offsets only after another topic's open transaction has ended, also in a group that has read another topic here", async () => {
+test('applies offsets while another topic has an open transaction, also in a group that has read another topic here', async () => {
   await b.joinAndLeave('g1')
   const producer = a.kafka.producer({ transactionalId: 'job', idempotent: true, transactionTimeout })
   await producer.connect()
@@ -190,13 +190,9 @@ test("applies offsets only after another topic's open transaction has ended, als
   const setStart = async () =>
     (await a.coordinator('queue')).request(AlterShareGroupOffsetsApi, { groupId: 'queue', topics })
   await until('the share group exists', async () => (await setStart()).responses[0]?.partitions[0]?.errorCode === 0)
-  await until('the offsets are 3 seconds old', async () =>
-    /offsets_age_seconds\S+ ([3-9]|\d\d)/.test(String(await b.call('/metrics')))
-  )
-  expect(await b.offset('g0')).toBe(1)
+  await b.reaches('g0', 5)
   await transaction.commit()
   await producer.disconnect()
-  await b.reaches('g0', 5)
   await b.reaches('g1', 5)
   expect((await b.status()).localGroups).toEqual([])
   await until('the start offset is copied', async () => {

@@ -46,6 +46,7 @@ import { newMemberUuid } from './group/member-ids.ts'
 import { commitFailure } from './group/offsets/append-offsets.ts'
 import { offsetDeleteFailure } from './group/offsets/offset-delete.ts'
 import { fromSingleGroup, offsetFetchFailure, toSingleGroup } from './group/offsets/offset-fetch-versions.ts'
+import { TransactionalGroups } from './group/offsets/transactional-groups.ts'
 import { groupRecordCodec } from './group/record-codec.ts'
 import type { GroupRecord } from './group/records.ts'
 import { checkGroupId, checkJoin, checkOffsetsGroupId, checkSync } from './group/request-checks.ts'
@@ -100,6 +101,7 @@ export class GroupCoordinator {
   private readonly epochs = new Map<number, number>()
   private readonly runtime: GroupRuntime
   private readonly committedOffsets: { inc(by?: number): void }
+  private readonly transactional = new TransactionalGroups()
   private closed = false
 
   constructor(options: GroupCoordinatorOptions) {
@@ -274,10 +276,16 @@ export class GroupCoordinator {
     version: number,
     guard: number | undefined
   ): Promise<TxnOffsetCommitResponse> {
+    this.transactional.note(request.groupId, this.options.clock.monotonicMs())
     return this.submit<TxnOffsetCommitResponse>(request.groupId, checkOffsetsGroupId(request.groupId), {
       input: (requestId) => ({ type: 'txn-offset-commit', requestId, request, version, guard }),
       failure: (errorCode) => commitFailure(request, errorCode)
     })
+  }
+
+  /** The groups that have recently sent offsets in a transaction. */
+  transactionalGroups(): string[] {
+    return this.transactional.list(this.options.clock.monotonicMs())
   }
 
   /** Writes a transaction marker into a partition of __consumer_offsets. Resolves with an error code. */

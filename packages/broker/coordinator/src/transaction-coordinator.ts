@@ -10,6 +10,7 @@ import type {
   ListTransactionsResponse,
   TransactionState as ListedTransaction
 } from '@gregor/protocol/messages/list-transactions'
+import { CommitHold } from './markers/commit-hold.ts'
 import { MarkerWaits } from './markers/marker-waits.ts'
 import { type MarkerPorts, MarkerWriter } from './markers/marker-writer.ts'
 import type { RelocationPorts } from './relocation/ports.ts'
@@ -77,18 +78,21 @@ export class TransactionCoordinator {
   private readonly runtime: TransactionRuntime
   private readonly writer: MarkerWriter
   private readonly markerWaits: MarkerWaits
+  private readonly commitHold: CommitHold
   private closed = false
 
   constructor(options: TransactionCoordinatorOptions) {
     const { settings, logger, metrics } = options
     this.options = options
     this.markerWaits = new MarkerWaits(options.scheduler)
+    this.commitHold = new CommitHold({ ...options, hasUnwrittenCommits: () => this.writer.hasCommits })
     this.writer = new MarkerWriter({
       ...options,
       ports: options.markers,
       onWritten: (task, partition) => {
         this.runtime.inject(partition, { type: 'markers-written', task })
         this.markerWaits.end(task.transactionalId)
+        this.commitHold.onProgress()
       },
       onFailure: (error) => metrics.counter(transactionCoordinatorMetrics.markerFailures, { error }).inc()
     })
@@ -117,6 +121,7 @@ export class TransactionCoordinator {
         logger,
         metrics,
         onMarkersDue: (task, partition) => {
+          if (task.commit) this.commitHold.onCommit()
           this.markerWaits.begin(task.transactionalId)
           this.writer.write(task, partition)
         },
@@ -132,6 +137,7 @@ export class TransactionCoordinator {
   }
 
   onLeadership(partition: number, leading: boolean, epoch: number): void {
+    this.commitHold.end()
     if (!leading) {
       this.writer.forget(partition)
       this.relocation.end(partition)
@@ -147,6 +153,7 @@ export class TransactionCoordinator {
   /** Fails all pending requests and rejects new ones. */
   close(): void {
     this.closed = true
+    this.commitHold.end()
     this.markerWaits.close()
     this.writer.close()
     this.relocation.close()
@@ -197,12 +204,31 @@ export class TransactionCoordinator {
 
   /** Commits or aborts a transaction. Resolves when the outcome is final. */
   endTransaction(request: EndTransaction): Promise<ProducerResponse> {
-    return this.submitWithId(request.transactionalId, (requestId, freshProducerId) => ({
-      type: 'end',
-      requestId,
-      freshProducerId,
-      ...request
-    }))
+    const end = (): Promise<ProducerResponse> =>
+      this.submitWithId(request.transactionalId, (requestId, freshProducerId) => ({
+        type: 'end',
+        requestId,
+        freshProducerId,
+        ...request
+      }))
+    return request.commit ? this.commitHold.decide(end) : end()
+  }
+
+  /**
+   * Delays new commits, and resolves with an id for `releaseCommits` once the earlier ones have all their markers.
+   * Resolves with undefined if that is not possible now.
+   */
+  async holdCommits(): Promise<number | undefined> {
+    return this.knowsAllCommits && this.writer.strandedCount === 0 ? this.commitHold.begin() : undefined
+  }
+
+  /** Returns whether no commit marker has been written since `holdCommits` resolved. */
+  releaseCommits(hold: number): boolean {
+    return this.commitHold.release(hold) && this.knowsAllCommits
+  }
+
+  private get knowsAllCommits(): boolean {
+    return !this.closed && !this.runtime.isLoading && !this.relocation.isLoading
   }
 
   async describeTransactions({ transactionalIds }: DescribeTransactionsRequest): Promise<DescribeTransactionsResponse> {

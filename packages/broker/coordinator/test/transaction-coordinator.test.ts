@@ -259,3 +259,62 @@ describe('while the markers of the previous transaction are being written', () =
     expect(await added).toBe(ErrorCode.COORDINATOR_NOT_AVAILABLE)
   })
 })
+
+describe('a hold of commits', () => {
+  async function withOpenTransaction() {
+    const broker = new Coordination()
+    await broker.lead()
+    const { producerId, producerEpoch } = await broker.init()
+    const claim = { transactionalId: 't', producerId, producerEpoch, clientVersion: TransactionVersion.v2 }
+    await broker.answer(broker.coordinator.addPartitions({ ...claim, topics: [{ topic: 'a', partitions: [0] }] }))
+    return { broker, end: (commit = true) => broker.coordinator.endTransaction({ ...claim, commit }) }
+  }
+
+  test('begins only when the earlier commits have their markers', async () => {
+    const { broker, end } = await withOpenTransaction()
+    broker.markerWriteMs = 20
+    void end()
+    let hold: number | undefined
+    void broker.coordinator.holdCommits().then((id) => (hold = id))
+    await broker.settle()
+    expect([broker.markers.length, hold]).toEqual([1, undefined])
+    broker.time.advance(20)
+    await broker.settle()
+    expect(broker.coordinator.releaseCommits(hold!)).toBe(true)
+  })
+
+  test.each([
+    ['is released', 199, true],
+    ['expires', 200, false]
+  ])('delays a commit until it %s', async (_, delayMs, isValid) => {
+    const { broker, end } = await withOpenTransaction()
+    const hold = await broker.coordinator.holdCommits()
+    const ending = end()
+    await broker.settle()
+    expect(broker.markers).toEqual([])
+    broker.time.advance(delayMs)
+    await broker.settle()
+    expect(broker.markers).toHaveLength(isValid ? 0 : 1)
+    expect(broker.coordinator.releaseCommits(hold!)).toBe(isValid)
+    expect(await broker.answer(ending)).toMatchObject({ errorCode: ErrorCode.NONE })
+  })
+
+  test('does not delay an abort, and is void once a partition has moved', async () => {
+    const { broker, end } = await withOpenTransaction()
+    const hold = await broker.coordinator.holdCommits()
+    expect(await broker.answer(end(false))).toMatchObject({ errorCode: ErrorCode.NONE })
+    await broker.lead(2)
+    expect(broker.coordinator.releaseCommits(hold!)).toBe(false)
+  })
+
+  test('takes about a tenth of the time, however often it is requested', async () => {
+    const { broker } = await withOpenTransaction()
+    let heldMs = 0
+    for (let step = 0; step < 500; step++) {
+      if ((await broker.coordinator.holdCommits()) !== undefined) heldMs += 200
+      broker.time.advance(200)
+    }
+    expect(heldMs).toBeGreaterThan(9000)
+    expect(heldMs).toBeLessThan(11_000)
+  })
+})

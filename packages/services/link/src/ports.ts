@@ -27,6 +27,11 @@ export interface LinkPorts {
   /** Updated in place. */
   readonly image: MetadataImage
   readonly replicas: Replicas & MirrorLogs
+  /** What a cut needs from this broker's coordinators. */
+  readonly coordinators: {
+    readonly transactions: { holdCommits(): Promise<number | undefined>; releaseCommits(hold: number): boolean }
+    readonly groups: { transactionalGroups(): string[] }
+  }
   readonly prepareBatch: PrepareBatch
   /** A client of this cluster. Its requests are not subject to ACLs or quotas. */
   readonly local: ClientContext

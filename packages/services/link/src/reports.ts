@@ -16,6 +16,8 @@ export interface PartitionReport {
   readonly partition: number
   /** The state that the leader has applied. After it has reported `closing`, the leader appends nothing. */
   readonly state: MirrorState
+  /** Undefined if the leader runs 0.3.0, like `hasTransactions`. */
+  readonly startOffset?: number | undefined
   /** The next offset to fetch. This exceeds the log end offset if the source's log ends with a gap. */
   readonly endOffset: number
   /** The log end offset, if it is below `endOffset`. */
@@ -31,7 +33,8 @@ export interface PartitionReport {
   /** The source's high watermark from the latest fetch. Undefined if there has been no fetch. */
   readonly sourceEndOffset?: number | undefined
   /**
-   * The age of the newest fetch for which this cluster has committed all records up to the source's high watermark.
+   * The age of the newest fetch for which this cluster has committed all records up to the source's high watermark,
+   * and a failover would keep them.
    * Undefined if no such fetch is known.
    */
   readonly recoveryPointMs?: number | undefined
@@ -44,6 +47,8 @@ export interface PartitionReport {
   readonly isRecoveryPointStored?: boolean | undefined
   /** The time since the leader skipped records that the source had purged from a Kafka Streams repartition topic. */
   readonly skippedPurgedAgeMs?: number | undefined
+  /** Whether a transactional producer has written to the partition, and has not expired yet. */
+  readonly hasTransactions?: boolean | undefined
   readonly openTransactions: readonly {
     readonly producerId: string
     readonly producerEpoch: number

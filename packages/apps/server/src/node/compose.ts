@@ -225,7 +225,7 @@ export function composeNode(resources: NodeResources, node: NodeCallbacks): Node
     logger: platform.logger,
     open: () => {
       const { clock, scheduler, random, logger, metrics } = platformFor(platform, 'link')
-      const own = { nodeId, controller, replicas, prepareBatch, http: http.node }
+      const own = { nodeId, controller, replicas, coordinators, prepareBatch, http: http.node }
       const limits = { memoryBytes: memoryPlan.links, unpackedBytesMax: storedBatchBytesMax(values) }
       return platform.openLinks?.({ ...own, ...limits, clock, scheduler, random, logger, metrics })
     }

@@ -4,12 +4,14 @@ import { ConfigResourceType } from '@gregor/config'
 import {
   type Acl,
   aclText,
+  epochSumOf,
   finalizedLevel,
   gregorVersion,
   type Link,
   type LinkChange,
   type MirrorState,
   type NewMirror,
+  storedCutOf,
   storedRecoveryPointOf,
   supportedFeatures
 } from '@gregor/metadata'
@@ -303,5 +305,55 @@ describe('a mirror', () => {
     expect([cluster.configs, cluster.epochs]).toEqual([{ 'retention.ms': '6' }, [1100, 1100]])
     expect(cluster.add({ adoptsTopic: true })).toBeUndefined()
     expect([cluster.image.mirrors.get(topicId)!.state, cluster.configs]).toEqual(['copying', {}])
+  })
+})
+
+describe('a cut', () => {
+  function store(cluster: Linked, { end = 5, manager = 1, epochs = 0 } = {}): string | undefined {
+    const epochSum = epochSumOf(cluster.image.topics.get(topicId)!) + epochs
+    const cuts = [{ topicId, atMs: end, ends: [end], isExact: true, epochSum }]
+    return cluster.change({ kind: 'store-cuts', link: 'east', manager, cuts })
+  }
+  const endsIn = ({ image }: Linked) => storedCutOf(image, 'east', topicId)?.ends
+
+  test('is not moved by a replaced manager, after an election, or once a failover has begun', () => {
+    const cluster = Linked.withMirror({ partitions: 1 })
+    expect([store(cluster), finalizedLevel(cluster.image, gregorVersion)]).toEqual([undefined, 7])
+    expect(store(cluster, { end: 6, manager: 2 })).toMatch('no longer manages links')
+    expect(store(cluster, { end: 6, epochs: -1 })).toMatch('has changed in the meantime')
+    cluster.move('copying', 'closing')
+    expect(store(cluster, { end: 6 })).toMatch('has changed in the meantime')
+    expect(endsIn(cluster)).toEqual([5])
+  })
+
+  test.each<[string, (cluster: Linked) => unknown]>([
+    [
+      'its topic is deleted',
+      (cluster) => cluster.ask(deleteTopics({ topicNames: ['orders'], topics: [], timeoutMs: 1 }))
+    ],
+    [
+      'its topic is copied again',
+      (cluster) => cluster.change({ kind: 'forget-recovery-point', link: 'east', topicId })
+    ],
+    [
+      'its topic becomes a mirror again',
+      (cluster) => [cluster.move('copying', 'failed-over', points.slice(1)), cluster.add({ adoptsTopic: true })]
+    ],
+    [
+      'an unclean leader is elected',
+      (cluster) => {
+        cluster.set('unclean.leader.election.enable', 'true')
+        const [first, second] = cluster.partition('orders').replicas
+        cluster.wishIsr('orders', [first!, second!])
+        cluster.fence(first!)
+        expect(endsIn(cluster)).toEqual([5])
+        cluster.fence(second!)
+      }
+    ]
+  ])('is removed when %s', (_, disturb) => {
+    const cluster = Linked.withMirror({ partitions: 1 })
+    expect(store(cluster)).toBeUndefined()
+    disturb(cluster)
+    expect(endsIn(cluster)).toBeUndefined()
   })
 })

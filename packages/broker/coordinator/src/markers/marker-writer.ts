@@ -74,6 +74,12 @@ export class MarkerWriter {
     return count
   }
 
+  /** Whether a committed transaction still lacks a marker. */
+  get hasCommits(): boolean {
+    for (const task of this.endings.keys()) if (task.commit) return true
+    return false
+  }
+
   /** The number of markers that are waiting for a partition leader or for a retry. */
   get strandedCount(): number {
     return this.stranded.length

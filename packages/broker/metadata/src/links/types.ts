@@ -245,6 +245,8 @@ export type LinkChange =
   | {
       readonly kind: 'store-cuts'
       readonly link: string
+      /** The sender. One that has been replaced could move a cut back, behind the offsets that its successor has copied. */
+      readonly manager: number
       readonly cuts: readonly (StoredCut & { readonly epochSum: number })[]
     }
   | { readonly kind: 'forget-cut'; readonly link: string; readonly topicId: TopicId }

@@ -144,17 +144,25 @@ export class MirrorPartition implements LogWatcher {
   }
 
   /**
-   * The send time of the newest fetch whose high watermark has been committed here, by this leader or an earlier one.
+   * The send time of the newest fetch whose high watermark has been committed here, by this leader or an earlier one,
+   * and is not past the topic's cut.
    */
   recoveryMs(): number | undefined {
     this.catchUpWithFetcher()
-    if (this.copy.recoveryMs !== undefined || this.copy.isCopiedAgain) return this.copy.recoveryMs
+    this.copy.keep(this.#cutEnd)
+    if (this.copy.keptMs !== undefined || this.copy.isCopiedAgain) return this.copy.keptMs
     const { image, clock } = this.#context.ports
     const stored = storedRecoveryPointOf(image, this.linkName, this.topicId)
     if (stored === undefined || this.partition >= stored.partitions) return undefined
     // Even if the clock is far behind, the recovery point must not be later than the time when this broker became the
     // leader.
     return Math.min(this.ledSinceMs, clock.monotonicMs() - (clock.wallMs() - stored.atMs))
+  }
+
+  /** The offset to which a failover truncates the partition. */
+  get #cutEnd(): number {
+    const cut = this.#context.ports.image.cuts.get(this.linkName, this.topicId)
+    return cut === undefined ? Infinity : (cut.ends[this.partition] ?? 0)
   }
 
   /** The fallback for an unknown recovery point. For an adopted topic, the lag is measured from the takeover. */
@@ -250,6 +258,7 @@ export class MirrorPartition implements LogWatcher {
     const { memory } = this.#context
     const wasFull = this.isFull
     memory.release(this.copy.commit(this.committedOffset))
+    this.copy.keep(this.#cutEnd)
     if (wasFull && !this.isFull && this.fetcher === undefined) this.route?.broker.attach(this)
     // The log start offset must not pass the high watermark, or the log would start with uncommitted records.
     const start = Math.min(this.#wantedStartOffset, log.readableEnd(false))
@@ -288,6 +297,7 @@ export class MirrorPartition implements LogWatcher {
       topic,
       partition,
       state,
+      startOffset: log.logStartOffset,
       endOffset: Math.max(copy.endOffset, log.logEndOffset),
       gapOffset: log.logEndOffset < copy.endOffset ? log.logEndOffset : undefined,
       committedOffset: this.committedOffset,
@@ -296,8 +306,9 @@ export class MirrorPartition implements LogWatcher {
       isVerified: this.isVerified,
       sourceEndOffset: copy.sourceEndOffset,
       recoveryPointMs: recoveryMs === undefined ? undefined : Math.ceil(nowMs - recoveryMs),
-      isRecoveryPointStored: (recoveryMs !== undefined && copy.recoveryMs === undefined) || undefined,
+      isRecoveryPointStored: (recoveryMs !== undefined && copy.keptMs === undefined) || undefined,
       skippedPurgedAgeMs: this.skippedPurgedMs && nowMs - this.skippedPurgedMs,
+      hasTransactions: log.producers().some(({ coordinatorEpoch }) => coordinatorEpoch >= 0) || undefined,
       openTransactions: openTransactionsOf(log).map(
         ({ producerId, producerEpoch, currentTransactionStartOffset: firstOffset }) => ({
           producerId: String(producerId),
@@ -308,7 +319,9 @@ export class MirrorPartition implements LogWatcher {
       problem:
         this.mirror.problem ??
         failure ??
-        (nowMs - (recoveryMs ?? this.ledSinceMs) > SLOW_MS ? this.fetcher?.bottleneck(nowMs) : undefined)
+        (nowMs - (copy.recoveryMs ?? recoveryMs ?? this.ledSinceMs) > SLOW_MS
+          ? this.fetcher?.bottleneck(nowMs)
+          : undefined)
     }
   }
 

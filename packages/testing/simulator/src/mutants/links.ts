@@ -44,8 +44,8 @@ const mutants: readonly Mutant[] = [
   {
     name: 'link-offsets-before-records',
     in: 'whatDelays',
-    find: '!isRunning(found.mirror)',
-    replace: 'true',
+    find: 'isRunning(found.mirror)',
+    replace: 'false',
     breaks: "A group's offsets are applied before the records have arrived.",
     violates: ['K5', 'K7']
   },

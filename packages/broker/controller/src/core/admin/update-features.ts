@@ -1,5 +1,6 @@
 import {
   aclVersion,
+  CUTS_LEVEL,
   isHostRange,
   featureRecord,
   features,
@@ -124,6 +125,8 @@ function changeOf(state: ControllerState, update: FeatureUpdateKey): readonly Me
   const declared =
     feature === gregorVersion && level < DECLARED_TABLES_LEVEL ? whatNeedsDeclaredTables(state) : undefined
   if (declared !== undefined) return declared
+  if (feature === gregorVersion && level < CUTS_LEVEL && state.image.cuts.entries().length > 0)
+    return `Link ${state.image.cuts.entries()[0]![0]} copies transactions, which the target version could tear in a failover. Delete the link first.`
   const linked = feature === gregorVersion && level < LINK_LEVEL ? whatNeedsLinks(state) : undefined
   if (linked !== undefined) return linked
   const ofSites = feature === gregorVersion && level < SITES_LEVEL ? whatNeedsSites(state) : undefined

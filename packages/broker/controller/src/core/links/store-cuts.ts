@@ -7,6 +7,7 @@ import {
   isReadOnly,
   kinds,
   type LinkChange,
+  linkManagerOf,
   type MetadataImage,
   type MetadataRecord
 } from '@gregor/metadata'
@@ -18,9 +19,11 @@ import type { Consequences } from '../tier/tier-configs.ts'
 
 export function storeCuts(
   state: ControllerState,
-  { link, cuts }: LinkChange & { readonly kind: 'store-cuts' }
+  { link, manager, cuts }: LinkChange & { readonly kind: 'store-cuts' }
 ): Consequences {
   const { image } = state
+  if (manager !== linkManagerOf(image))
+    return reject(ErrorCode.FENCED_LEADER_EPOCH, `Broker ${manager} no longer manages links`)
   const records: MetadataRecord[] = []
   for (const { epochSum, ...cut } of cuts) {
     const { topicId, ...stored } = cut

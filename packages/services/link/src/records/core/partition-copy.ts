@@ -18,6 +18,8 @@ export class PartitionCopy {
   /** True once the log has been emptied, which invalidates the recovery points of earlier leaders. */
   isCopiedAgain = false
   #recovery = new RecoveryPoint()
+  #kept = new RecoveryPoint()
+  #committedOffset = 0
   #held: { readonly endOffset: number; readonly bytes: number }[] = []
   /** The start of the source leader's epoch. An earlier leader may have committed everything below it (KIP-207). */
   #epochStartOffset = 0
@@ -42,6 +44,16 @@ export class PartitionCopy {
     return this.#recovery.sentMs
   }
 
+  /** Like `recoveryMs`, but only for the records that a failover would keep. */
+  get keptMs(): number | undefined {
+    return this.#kept.sentMs
+  }
+
+  /** Notes that a failover would remove the records from `cutEnd` on. */
+  keep(cutEnd: number): void {
+    this.#kept.commit(Math.min(this.#committedOffset, cutEnd))
+  }
+
   /** Starts or resumes copying once the logs have been compared. */
   resume(start: { nextOffset: number; epochStartOffset: number; isLogEmpty: boolean }, nowMs: number): void {
     this.moveTo(start.nextOffset)
@@ -64,7 +76,9 @@ export class PartitionCopy {
   /** Records the source's high watermark, which was observed at `sentMs` or later. */
   observe(highWatermark: number, sentMs: number): void {
     this.sourceEndOffset = highWatermark
-    this.#recovery.observe(Math.max(highWatermark, this.#epochStartOffset), sentMs)
+    const endOffset = Math.max(highWatermark, this.#epochStartOffset)
+    this.#recovery.observe(endOffset, sentMs)
+    this.#kept.observe(endOffset, sentMs)
     if (!this.isBehind) this.#nextRemedy = 'copy-again'
   }
 
@@ -90,6 +104,7 @@ export class PartitionCopy {
    */
   commit(offset: number): number {
     this.#recovery.commit(offset)
+    this.#committedOffset = offset
     let bytes = 0
     while (this.#held.length > 0 && this.#held[0]!.endOffset <= offset) bytes += this.#held.shift()!.bytes
     this.heldBytes -= bytes
@@ -109,6 +124,8 @@ export class PartitionCopy {
     this.moveTo(endOffset)
     this.sourceEndOffset = undefined
     this.#recovery.truncate(endOffset)
+    this.#kept.truncate(endOffset)
+    this.#committedOffset = Math.min(this.#committedOffset, endOffset)
   }
 
   /**
@@ -134,6 +151,8 @@ export class PartitionCopy {
     this.#nextRemedy = remedy === 'copy-again' ? 'report' : undefined
     if (remedy === 'report') return
     this.#recovery = new RecoveryPoint()
+    this.#kept = new RecoveryPoint()
+    this.#committedOffset = 0
     this.isCopiedAgain = true
   }
 }

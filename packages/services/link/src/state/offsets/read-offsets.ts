@@ -144,3 +144,13 @@ function offsetsIn({ groupId, errorCode, topics }: GroupResponse, query: OffsetQ
   }
   return offsets
 }
+
+/** Reads all offsets of consumer groups from their coordinator. Leaves out a group that cannot be read. */
+export async function readGroupsAt(coordinator: Connection, ids: readonly string[]): Promise<GroupOffsets[]> {
+  if (ids.length === 0) return []
+  const query = { isGroupWanted: () => true, isTopicWanted: () => true, requiresStable: false }
+  const responses = await fetchOffsets(coordinator, ids, BATCH_VERSION, query)
+  return responses
+    .filter(({ errorCode }) => errorCode === ErrorCode.NONE)
+    .map((response) => ({ group: response.groupId, isShareGroup: false, offsets: offsetsIn(response, query) }))
+}

@@ -41,10 +41,16 @@ export async function readTopicStates(
   select: (topics: readonly MetadataResponseTopic[]) => readonly MetadataResponseTopic[]
 ): Promise<Map<string, SourceTopicState>> {
   const metadata = await cluster.metadata(null)
-  const topics = select(metadata.topics)
-  const ends = await lookUpOffsets(cluster, { ...metadata, topics })
+  return topicStatesOf(cluster, { ...metadata, topics: select(metadata.topics) })
+}
+
+export async function topicStatesOf(
+  cluster: Cluster,
+  metadata: MetadataResponse
+): Promise<Map<string, SourceTopicState>> {
+  const ends = await lookUpOffsets(cluster, metadata)
   return new Map(
-    topics.map(({ name, topicId, partitions }) => {
+    metadata.topics.map(({ name, topicId, partitions }) => {
       const state = {
         topicId,
         ends: partitions.map((_, partition) => ends.get(partitionText({ topic: name!, partition })) ?? Infinity),
