@@ -36,7 +36,7 @@ export async function handOverGroups(
       for (const one of [...changed, ...beyond]) {
         const { offset, mark } = all.get(partitionText(one))!
         const to = one.offset < 0 ? 'no offset' : one.offset
-        if (mark?.isOwn === true) rewound.add(`${describe(one)} from ${offset} to ${to}`)
+        if (mark?.isOwn === true || one.offset < offset) rewound.add(`${describe(one)} from ${offset} to ${to}`)
       }
       for (const one of isCopied(group) ? contestedAmong(held) : []) if (one.isRead) kept.add(describe(one))
       if (changed.length > 0) toSource.push({ group, isShareGroup: false, offsets: changed })
