@@ -23,6 +23,23 @@ describe.each(['postgres', 'mariadb'] as const)('%s', (engine) => {
     ...[topic, given, options]: Parameters<typeof openTask> extends [unknown, ...infer Rest] ? Rest : never
   ) => kept(await openTask(database, topic, given, options))
 
+  test('after a failover, writes the records that reuse the offsets of lost ones, and locks the old cluster out', async () => {
+    await define('CREATE TABLE moved (n int)')
+    const rows = (...numbers: number[]) => numbers.map((n) => plain({ n }))
+    await (await open('moved', {})).write(...rows(1, 2, 3))
+    const failover = { atMs: 1_800_000_000_000, offset: 1 }
+    const here = { takeovers: [failover], committed: { offset: 0 } }
+    const first = await open('moved', {}, here)
+    expect(first.storedOffset).toBe(1)
+    await first.write(...rows(4))
+    await expect(open('moved', {})).rejects.toThrow('Another cluster has taken over topic moved')
+    await first.write(...rows(5))
+    expect((await open('moved', {}, here)).storedOffset).toBe(3)
+    const back = { atMs: failover.atMs + 60_000, offset: 2 }
+    expect((await open('moved', {}, { takeovers: [failover, back], committed: { offset: 2 } })).storedOffset).toBe(2)
+    expect(await contentOf('moved')).toBe('1 2 3 4 5')
+  })
+
   if (engine === 'postgres')
     test.each([
       ['folded', 'CREATE EXTENSION citext', 'citext'],

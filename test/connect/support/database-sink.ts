@@ -1,6 +1,13 @@
 import { parseJson, type Schema, type Value } from '@gregor/data'
 import { databasePlugins } from '../../../packages/services/connect/src/connectors/database/plugins.ts'
-import type { GroupOffset, Guard, Problem, Sink, SinkRecord } from '../../../packages/services/connect/src/kit/index.ts'
+import type {
+  AssignedPartition,
+  GroupOffset,
+  Guard,
+  Problem,
+  Sink,
+  SinkRecord
+} from '../../../packages/services/connect/src/kit/index.ts'
 import { type ContextOptions, testContext } from './context.ts'
 import { databasePassword, type TestDatabase } from './databases.ts'
 
@@ -52,17 +59,23 @@ export async function openTask(
   database: TestDatabase,
   topic: string,
   given: Given,
-  options: ContextOptions & { topicId?: string; committed?: Omit<GroupOffset, 'topic' | 'partition'> } = {}
+  options: ContextOptions &
+    Pick<AssignedPartition, 'takeovers'> & {
+      topicId?: string
+      committed?: Omit<GroupOffset, 'topic' | 'partition'>
+    } = {}
 ) {
-  const { topicId = 'first', committed, ...identity } = options
+  const { topicId = 'first', committed, takeovers = [], ...identity } = options
   let next = 0
   const history = { bounds: async () => ({ topicId, starts: [0], ends: [next] }), async *read() {} }
   const { sink, context } = await load(database, given, { id: topic.slice(0, 60), name: topic, history, ...identity })
   const writer = await sink.open(context)
-  const [stored] = await writer.assign(
-    [{ topic, partition: 0, topicId }],
-    committed ? [{ topic, partition: 0, ...committed }] : []
-  )
+  const [stored] = await writer
+    .assign([{ topic, partition: 0, topicId, takeovers }], committed ? [{ topic, partition: 0, ...committed }] : [])
+    .catch(async (error: unknown) => {
+      await writer.close()
+      throw error
+    })
   next = stored?.offset ?? 0
   return {
     details: context.details,

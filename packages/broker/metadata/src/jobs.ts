@@ -24,6 +24,9 @@ export const connectorTopicOf = (name: string): string => JOB_RESOURCE_PREFIX + 
 export const isConnectorTopic = (name: string): boolean =>
   name.startsWith(JOB_RESOURCE_PREFIX) && name.endsWith(CONNECTOR_SUFFIX)
 
+export const connectorNameOf = (topic: string): string | undefined =>
+  isConnectorTopic(topic) ? topic.slice(JOB_RESOURCE_PREFIX.length, -CONNECTOR_SUFFIX.length) : undefined
+
 /** A sink connector's group is named as in Kafka Connect. */
 export const SINK_GROUP_PREFIX = 'connect-'
 

@@ -1,7 +1,9 @@
 import type { JobStatus } from '@gregor/admin/jobs'
 import { asError, groupBy } from '@gregor/base'
 import type { HttpNode } from '@gregor/http'
+import { linkOfJob } from '@gregor/metadata'
 import { callBroker, localStatuses } from './calls.ts'
+import { whyPaused } from './core/holds.ts'
 import { brokerOf, groupIdOf, stateTopicOf } from './core/names.ts'
 import type { LocalStatus } from './core/task-state.ts'
 import type { StoredJob } from './job.ts'
@@ -22,7 +24,7 @@ export async function collectStatuses(node: HttpNode, jobs: readonly StoredJob[]
         problem = asError(error).message.replace(/\.$/, '')
         return []
       })
-      return own.map((job, index) => statusOf(job, broker, local[index] ?? unknown(problem)))
+      return own.map((job, index) => statusOf(node, job, broker, local[index] ?? unknown(problem)))
     }
   )
   return (await Promise.all(ofBrokers)).flat().sort((a, b) => (a.name < b.name ? -1 : 1))
@@ -38,9 +40,12 @@ const unknown = (problem: string): LocalStatus => ({
   tasks: []
 })
 
-function statusOf(job: StoredJob, broker: number, { state, ...local }: LocalStatus): JobStatus {
+function statusOf(node: HttpNode, job: StoredJob, broker: number, { state, ...local }: LocalStatus): JobStatus {
   const { name, kind, owner } = job
   const resources = { groupId: groupIdOf(job), stateTopic: stateTopicOf(job) }
   const config = job.connector ?? (job.config as JobStatus['config'])
-  return { name, kind, owner, state, broker: broker < 0 ? null : broker, ...local, ...resources, config }
+  const paused = whyPaused(node.metadata.image, job)
+  const copiedBy = linkOfJob(node.metadata.image, name)
+  const details = { ...(paused && { paused }), ...(copiedBy && { copiedBy }), ...local.details }
+  return { name, kind, owner, state, broker: broker < 0 ? null : broker, ...local, details, ...resources, config }
 }

@@ -1,5 +1,6 @@
 export type { JobStatus } from '@gregor/admin/jobs'
 export { checkRunner, jobCalls } from './calls.ts'
+export { JobCopies } from './copies.ts'
 export { groupIdOf, stateTopicOf } from './core/names.ts'
 export { startRunner } from './io/start-runner.ts'
 export type * from './job.ts'

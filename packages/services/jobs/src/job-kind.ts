@@ -24,6 +24,15 @@ export interface JobKind extends Pick<ChildProgram, 'entry' | 'environment'> {
   readonly openProbe?: (node: HttpNode, job: JobDefinition) => Probe | undefined
   /** The tables that each task has last saved. The status shows them until the task reports. */
   readonly savedTables?: (node: HttpNode, job: JobDefinition) => Promise<TableReport[][]>
+  /** The topics that a link must copy with the job. They need not exist. */
+  readonly topicsOf?: (node: HttpNode, job: JobDefinition) => Promise<JobTopics>
+  /** Returns the config that another cluster's link gets. It has no secrets unless the link's user is trusted. */
+  readonly shareSecrets?: (job: JobDefinition, isTrusted: boolean) => Pick<JobDefinition, 'config'>
+  /** Fills the gaps of a config that a link has got with the secrets that the job already has in this cluster. */
+  readonly completeSecrets?: (
+    offered: JobDefinition,
+    local: JobDefinition | undefined
+  ) => Pick<JobDefinition, 'config' | 'lacksSecrets'>
   /** Details for the job's status that need no process. */
   readonly status?: {
     /** What each task has last saved. */
@@ -32,6 +41,8 @@ export interface JobKind extends Pick<ChildProgram, 'entry' | 'environment'> {
     readonly limits: (node: HttpNode) => TaskReport['details']
   }
 }
+
+export type JobTopics = Readonly<Record<'inputs' | 'outputs' | 'rejects', readonly string[]>>
 
 export type Probe = (signal: AbortSignal) => Promise<TaskReport['details']>
 

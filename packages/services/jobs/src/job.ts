@@ -1,3 +1,5 @@
+import type { Halter } from '@gregor/admin/jobs'
+
 /** A job as it is stored in the jobs topic. */
 export interface JobDefinition<Config = unknown> {
   /** Unique among all jobs of the cluster, whatever their kind. */
@@ -20,6 +22,8 @@ export interface JobDefinition<Config = unknown> {
   readonly connector?: { readonly type: 'source' | 'sink'; readonly class: string } | undefined
   /** If set, the job runs only on this broker and does not fail over. */
   readonly broker?: number | undefined
+  /** The config keys whose secrets a link could not copy. The job does not run until they are set. */
+  readonly lacksSecrets?: readonly string[] | undefined
 }
 
 /** A job with the fields that only the runner uses. */
@@ -30,4 +34,6 @@ export interface StoredJob<Config = unknown> extends JobDefinition<Config> {
   readonly ownerAddress: string
   /** The leader of this partition of the jobs topic runs the job. */
   readonly partition: number
+  /** Set if the job was running until this link paused it, to move it to another cluster. Any later change clears it. */
+  readonly haltedBy?: Halter | undefined
 }

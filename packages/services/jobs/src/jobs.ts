@@ -1,4 +1,4 @@
-import type { JobStatus } from '@gregor/admin/jobs'
+import type { Halter, JobStatus } from '@gregor/admin/jobs'
 import { asError, type BrokerId } from '@gregor/base'
 import { type Caller, HttpError, type HttpNode, permissions } from '@gregor/http'
 import { hasJobs, jobsTopic } from '@gregor/metadata'
@@ -7,6 +7,7 @@ import { callBroker, commitChange, settleJob } from './calls.ts'
 import { collectStatuses } from './collect-statuses.ts'
 import { type Change, checkRoom } from './core/changes.ts'
 import { coordinatorTopicProblem } from './core/coordinator-topics.ts'
+import { whyCopy, whyIncomplete } from './core/holds.ts'
 import { brokerOf, jobNameProblem, stateTopicOf } from './core/names.ts'
 import type { JobDefinition, StoredJob } from './job.ts'
 import { type JobStore, storeOf } from './store/job-store.ts'
@@ -16,7 +17,7 @@ const CONFIG_BYTES_MAX = 512 * 1024
 
 const targetOperations = { running: 'ResumeJob', paused: 'PauseJob', stopped: 'StopJob' } as const
 
-type Program = Pick<JobDefinition, 'config' | 'connector' | 'broker'> &
+type Program = Pick<JobDefinition, 'config' | 'connector' | 'broker' | 'lacksSecrets'> &
   Partial<Pick<JobDefinition, 'taskCount' | 'target'>>
 
 /**
@@ -64,9 +65,21 @@ export class Jobs {
   async checkCreate(name: string): Promise<void> {
     const problem = jobNameProblem(name)
     if (problem !== undefined) throw new HttpError(400, problem)
+    this.refuseCopy(name)
+    checkRoom(name, { jobs: await this.#current(), jobsMax: this.#node.config.values['gregor.jobs.max'] })
+    await this.open()
+  }
+
+  /** Throws if the job is the copy that a link keeps of another cluster's job. */
+  refuseCopy(name: string): void {
+    const reason = whyCopy(this.#node.metadata.image, name)
+    if (reason !== undefined) throw new HttpError(409, `${reason} Make the change at the source.`)
+  }
+
+  /** Throws if the cluster cannot run jobs. Creates the jobs topic if necessary. */
+  async open(): Promise<void> {
     const lacking = coordinatorTopicProblem(this.#node.metadata.image, this.#node.config.values)
     if (lacking !== undefined) throw new HttpError(409, lacking)
-    checkRoom(name, { jobs: await this.#current(), jobsMax: this.#node.config.values['gregor.jobs.max'] })
     if (hasJobs(this.#node.metadata.image)) return
     await this.#resources.createJobsTopic()
     await this.#retry(async () => {
@@ -82,12 +95,12 @@ export class Jobs {
   /** Returns when the job's broker has confirmed the new definition. The job may not be running yet. */
   async create(caller: Caller, job: Program & Pick<JobDefinition, 'name' | 'kind'>): Promise<StoredJob> {
     const { name, kind } = job
-    const next = { name, kind, id: this.#newId(), ...this.#programOf(caller, job) }
+    const next = { name, kind, id: this.newId(), ...this.#programOf(caller, job) }
     if (job.connector !== undefined) caller.require(permissions.cluster.alter)
     await this.checkCreate(name)
     // The controller creates a connector's state topic only if all brokers can run connectors.
     if (job.connector !== undefined) await this.#resources.createStateTopic(next)
-    return this.#change(caller, 'CreateJob', null, next)
+    return this.change(caller, 'CreateJob', null, next)
   }
 
   /**
@@ -100,11 +113,12 @@ export class Jobs {
     job: Program & { readonly keepState: boolean; readonly outlivesOwner?: boolean }
   ): Promise<StoredJob> {
     requireChange(caller, previous)
+    this.refuseCopy(previous.name)
     // The state holds data that the new owner may have no permission to read.
     const holdsData = job.outlivesOwner !== true && this.#resources.hasState(previous)
     const keepsState = job.keepState && (caller.principal === previous.owner || !holdsData)
-    const next = { ...previous, id: keepsState ? previous.id : this.#newId(), ...this.#programOf(caller, job) }
-    const stored = await this.#change(caller, 'ReplaceJob', previous, next)
+    const next = { ...previous, id: keepsState ? previous.id : this.newId(), ...this.#programOf(caller, job) }
+    const stored = await this.change(caller, 'ReplaceJob', previous, next)
     // A task fences only its own predecessor. If the task count was reduced, the removed tasks could still be running
     // on a frozen broker, so fence them here.
     await this.#resources.fence(previous, next.taskCount)
@@ -123,8 +137,9 @@ export class Jobs {
   ): Promise<void> {
     const job = await this.#find(caller, name)
     requireChange(caller, job)
+    this.refuseCopy(name)
     checkSize(config)
-    await this.#commit({ name, expectedRevision: revision, next: { ...job, config, revision: this.#newId() } })
+    await this.commit({ name, expectedRevision: revision, next: { ...job, config, revision: this.newId() } })
     caller.changed({
       operation: 'ReplaceJob',
       resource: `job ${name}`,
@@ -132,11 +147,18 @@ export class Jobs {
     })
   }
 
+  /** Stores a config that differs only in secrets that a link could not copy. The owner stays, and a copy allows it. */
+  supplySecrets(caller: Caller, job: StoredJob, change: Pick<Program, 'config' | 'lacksSecrets'>): Promise<StoredJob> {
+    requireChange(caller, job)
+    checkSize(change.config)
+    return this.change(caller, 'ReplaceJob', job, { ...job, ...change })
+  }
+
   /** Gives a stopped connector a new id, so that the positions that a sink has stored elsewhere no longer apply. */
   async renew(caller: Caller, previous: StoredJob): Promise<void> {
     requireChange(caller, previous)
-    const next = { ...previous, id: this.#newId(), ...this.#programOf(caller, previous) }
-    await this.#change(caller, 'AlterOffsets', previous, next)
+    const next = { ...previous, id: this.newId(), ...this.#programOf(caller, previous) }
+    await this.change(caller, 'AlterOffsets', previous, next)
     if (previous.connector?.type === 'sink') await this.#resources.clearSinkState(previous)
   }
 
@@ -144,23 +166,29 @@ export class Jobs {
   async setTarget(caller: Caller, name: string, target: JobDefinition['target']): Promise<StoredJob> {
     const job = await this.#find(caller, name)
     requireChange(caller, job)
-    if (job.target === target) return this.#settle(job)
-    return this.#change(caller, targetOperations[target], job, { ...job, target })
+    this.refuseCopy(name)
+    const lacking = target === 'running' ? whyIncomplete(job) : undefined
+    if (lacking !== undefined) throw new HttpError(409, lacking)
+    if (job.target === target && job.haltedBy === undefined) return this.settle(job)
+    return this.change(caller, targetOperations[target], job, { ...job, target })
   }
 
   async restart(caller: Caller, name: string): Promise<void> {
     const job = await this.#find(caller, name)
     requireChange(caller, job)
+    this.refuseCopy(name)
+    const lacking = whyIncomplete(job)
+    if (lacking !== undefined) throw new HttpError(409, lacking)
     if (job.target !== 'running')
       throw new HttpError(409, `Job ${name} is ${job.target}. Run: gregor jobs resume ${name}`)
-    await this.#change(caller, 'RestartJob', job, job)
+    await this.change(caller, 'RestartJob', job, job)
   }
 
   /** If `keepsState` is false, a source's offsets are deleted too. By default they are kept, as in Kafka Connect. */
   async delete(caller: Caller, name: string, { keepsState = true } = {}): Promise<void> {
     const { target } = await this.#find(caller, name)
     const job = await this.setTarget(caller, name, target === 'running' ? 'paused' : target)
-    await this.#commit({ name, expectedRevision: job.revision, next: null })
+    await this.commit({ name, expectedRevision: job.revision, next: null })
     caller.changed({ operation: 'DeleteJob', resource: `job ${name}` })
     await this.#removeResources(job)
     if (!keepsState && job.connector?.type === 'source') await this.#resources.deleteTopic(stateTopicOf(job))
@@ -174,29 +202,33 @@ export class Jobs {
   }
 
   #programOf({ principal, address }: Caller, program: Program) {
-    const { config, taskCount = 1, target = 'running', connector, broker } = program
+    const { config, taskCount = 1, target = 'running', connector, broker, lacksSecrets } = program
     checkSize(config)
-    return { owner: principal, ownerAddress: address, target, taskCount, config, connector, broker }
+    return { owner: principal, ownerAddress: address, target, taskCount, config, connector, broker, lacksSecrets }
   }
 
-  async #change(
+  /** Checks no permission. Resolves when the job's broker has confirmed the change. */
+  async change(
     caller: Caller,
     operation: string,
     previous: StoredJob | null,
-    next: Omit<StoredJob, 'partition' | 'revision'>
+    next: Omit<StoredJob, 'partition' | 'revision'>,
+    haltedBy?: Halter
   ): Promise<StoredJob> {
     const { name, kind, owner } = next
     const expectedRevision = previous?.revision ?? null
-    const job = await this.#commit({ name, expectedRevision, next: { ...next, revision: this.#newId() } })
+    const job = await this.commit({ name, expectedRevision, next: { ...next, haltedBy, revision: this.newId() } })
     caller.changed({ operation, resource: `job ${name}`, details: `kind ${kind}, owner ${owner}` })
-    return this.#settle(job!)
+    return this.settle(job!)
   }
 
-  #commit(change: Change): Promise<StoredJob | null> {
+  /** Checks no permission, and does not wait for the job's broker. */
+  commit(change: Change): Promise<StoredJob | null> {
     return this.#retry(() => callBroker(this.#node, commitChange, { broker: this.#store.leaders[0] ?? -1, change }))
   }
 
-  async #settle(job: StoredJob): Promise<StoredJob> {
+  /** Waits until this revision is in effect. */
+  async settle(job: StoredJob): Promise<StoredJob> {
     const { name } = job
     const confirm = async (): Promise<string | null> => {
       const isBrokerDown =
@@ -230,7 +262,7 @@ export class Jobs {
     return (await this.#retry(() => this.#store.current())).jobs
   }
 
-  #newId(): string {
+  newId(): string {
     return Buffer.from(this.#node.random.bytes(6)).toString('hex')
   }
 

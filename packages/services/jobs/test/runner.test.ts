@@ -35,7 +35,14 @@ class FakeChild implements Child {
 
 async function broker() {
   const time = new ManualTime()
-  const world = { leaders: [1], isIsolated: false, canRead: true, children: [] as FakeChild[], fenced: 0 }
+  const world = {
+    leaders: [1],
+    isIsolated: false,
+    canRead: true,
+    children: [] as FakeChild[],
+    fenced: 0,
+    links: [] as object[]
+  }
   const known = new Definitions()
   known.jobs.set('a', storedJob('a'))
   const store: RunnerStore = {
@@ -56,7 +63,10 @@ async function broker() {
     metrics: noMetrics,
     logger: { info: () => {}, warn: () => {} },
     config: { values: { 'gregor.jobs.memory.max.bytes': 1 << 30 } },
-    metadata: { onDelta: () => {}, image: { topics: new Map(), topicByName: () => undefined } },
+    metadata: {
+      onDelta: () => {},
+      image: { topics: new Map(), topicByName: () => undefined, links: { values: () => world.links } }
+    },
     actForJob: () => ({})
   } as unknown as HttpNode
   const runner = new Runner(store, {
@@ -156,4 +166,15 @@ test('a job of an unknown kind fails with an error that says what to do', async 
   known.jobs.set('a', storedJob('a', { revision: 'second', kind: 'constructor' }))
   await pass(500)
   expect((await status())?.error).toBe('Broker 1 cannot run jobs of kind constructor. Upgrade it, or delete the job.')
+})
+
+test('a job does not run while a link lists it as a copy', async () => {
+  const { world, pass, alive, status } = await broker()
+  world.links = [{ name: 'dr', jobs: [{ name: 'a' }] }]
+  await pass(1000)
+  expect(alive()).toEqual([false])
+  expect((await status())?.state).toBe('paused')
+  world.links = [{ name: 'dr', jobs: [{ name: 'a', hasMoved: true }] }]
+  await pass(1000)
+  expect(alive()).toEqual([false, true])
 })

@@ -1,8 +1,10 @@
 import type { SendCall } from '@gregor/admin'
+import type { Halter, JobOffer, OfferedJob } from '@gregor/admin/jobs'
 import type { BrokerId, Clock, Logger, Metrics, Random, Scheduler } from '@gregor/base'
 import type { ClientContext, Dial } from '@gregor/client'
 import type { Link, LinkChange, MetadataImage } from '@gregor/metadata'
 import type { MirrorLogs, PrepareBatch, Replicas } from '@gregor/replication'
+import type { CallUser } from '@gregor/runtime/calls'
 
 /** A schema version or a config, with the fields that a schema registry returns for it. */
 export interface RegistryItem {
@@ -19,6 +21,21 @@ export interface RegistryPorts {
   readonly importItems: (items: readonly RegistryItem[]) => Promise<readonly (string | null)[]>
   /** Names the items that this cluster's registry lacks or has differently, except those that it would leave out. */
   readonly missingItems: (items: readonly RegistryItem[]) => Promise<readonly string[]>
+}
+
+/** This cluster's jobs. A failure is a KafkaError. */
+export interface JobPorts {
+  /** What another cluster's link may know about them. Undefined if the cluster has never had a job. */
+  readonly offer: (caller: CallUser, by: Halter) => Promise<JobOffer | undefined>
+  /** Pauses running jobs and waits until they have ended, or resumes those that `by` has paused. */
+  readonly halt: (names: readonly string[], by: Halter, isHalted: boolean, caller?: CallUser) => Promise<void>
+  readonly list: () => Promise<readonly { readonly name: string; readonly id: string }[]>
+  /** Rejects unless the cluster can hold copies of jobs. Call it before a link lists a job. */
+  readonly prepare: () => Promise<void>
+  /** Creates or updates a copy. Returns the config keys whose secrets it lacks. */
+  readonly store: (job: OfferedJob) => Promise<readonly string[]>
+  readonly remove: (name: string) => Promise<void>
+  readonly removeState: (stateTopic: string) => Promise<void>
 }
 
 /** Everything that links need from their broker. The simulator provides the same ports. */
@@ -44,6 +61,8 @@ export interface LinkPorts {
   readonly dialSource: (link: Pick<Link, 'name' | 'client'>) => Promise<Dial>
   /** Undefined in the simulator, which has no schema registry. */
   readonly registries?: RegistryPorts
+  /** Undefined in the simulator, which runs no jobs. */
+  readonly jobs?: JobPorts
   /** Makes one of `Links.calls` on a broker, which may be this one. */
   readonly call: SendCall
   /** The memory that all links of this broker may use for fetched records that are not yet committed. */

@@ -39,8 +39,13 @@ function listText(jobs: readonly JobStatus[]): string {
   const errors = jobs
     .filter(({ state }) => state === 'failed' || state === 'unknown')
     .map(({ name, error }) => printable(`${name}: ${error}`))
+  const pauses = jobs.flatMap(({ details: { paused } }) => (paused ? printable(String(paused)) : []))
   const heads = ['job', 'kind', 'state', 'broker', 'lag', 'restarts', 'owner']
-  return [table(heads, rows), ...bullets([...errors, ...jobs.flatMap(notesOf)]), ...connectorHint(jobs)].join('\n')
+  return [
+    table(heads, rows),
+    ...bullets([...errors, ...pauses, ...jobs.flatMap(notesOf)]),
+    ...connectorHint(jobs)
+  ].join('\n')
 }
 
 const notesOf = (job: JobStatus): string[] => queryNotes(job).map((note) => printable(note))

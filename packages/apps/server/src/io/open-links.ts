@@ -4,6 +4,7 @@ import type { Links } from '@gregor/link'
 import type { NodeConfig } from '../config/node-config.ts'
 import type { LinkParts } from '../node/services/node-links.ts'
 import { startLinks } from '../node/services/start-links.ts'
+import { linkJobs } from './link-jobs.ts'
 
 function asKafkaError(cause: unknown): never {
   throw cause instanceof HttpError ? new KafkaError(cause.message, { cause }) : cause
@@ -21,6 +22,7 @@ export function openLinks(parts: LinkParts, { linkClients, nodeId }: NodeConfig)
 
   return startLinks(parts, {
     dialSource: async ({ name, client }) => dialFromClientFile(fileOf(client), `gregor-link-${name}`),
+    jobs: linkJobs(parts.controller.image, parts.http),
     registries: {
       get: async ({ client }, url) => getFromRegistry(url, fileOf(client)),
       async importItems(items) {

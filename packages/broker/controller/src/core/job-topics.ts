@@ -1,6 +1,7 @@
 import { err, ok, type Result } from '@gregor/base'
 import {
   CONNECTORS_LEVEL,
+  copiedJobsOf,
   finalizedLevel,
   gregorVersion,
   hasJobs,
@@ -8,6 +9,7 @@ import {
   isJobResource,
   JOBS_LEVEL,
   jobsTopic,
+  LINKED_JOBS_LEVEL,
   type MetadataRecord
 } from '@gregor/metadata'
 import { ErrorCode } from '@gregor/protocol'
@@ -37,6 +39,9 @@ export function jobsOfTopic(
 /** Returns the reason why `gregor.version` cannot be set to `level` because of jobs, if there is one. */
 export function whyJobsLevelIsFixed(state: ControllerState, level: number): string | undefined {
   const { image } = state
+  const copying = image.links.values().find((link) => copiedJobsOf(link).length > 0)
+  if (copying !== undefined && level < LINKED_JOBS_LEVEL)
+    return `The target version would run the jobs that link ${copying.name} copies. Promote or fail over that link first.`
   const kept =
     level < CONNECTORS_LEVEL ? [...image.topics.values()].find(({ name }) => isConnectorTopic(name)) : undefined
   if (kept !== undefined) {

@@ -357,3 +357,19 @@ describe('a cut', () => {
     expect(endsIn(cluster)).toBeUndefined()
   })
 })
+
+test('a job moves with its state topic, and a late request does not make it a copy again', () => {
+  const cluster = new Linked()
+  const job = { name: 'a', id: '1', stateTopic: '__job.a.connector', topics: [], rejects: [], isSink: false }
+  const jobs = [job, { ...job, name: 'b', stateTopic: '__job.b.connector' }]
+  const moved = () => cluster.image.links.get('east')!.jobs!.map(({ hasMoved }) => hasMoved === true)
+  cluster.change({ kind: 'create-link', link })
+  expect(cluster.add({ name: job.stateTopic })).toContain('is internal')
+  cluster.change({ kind: 'copy-jobs', link: 'east', jobs })
+  expect(cluster.add({ name: job.stateTopic })).toBeUndefined()
+  cluster.move('copying', 'failed-over')
+  cluster.change({ kind: 'copy-jobs', link: 'east', jobs })
+  expect(moved()).toEqual([true, false])
+  cluster.change({ kind: 'move-mirrors', link: 'east', transitions: [], linkState: 'ended' })
+  expect(moved()).toEqual([true, true])
+})

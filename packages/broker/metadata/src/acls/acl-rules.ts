@@ -1,11 +1,12 @@
 import { entryOf } from '@gregor/base'
-import { isJobResource } from '../jobs.ts'
+import { isJobResource, jobsTopic } from '../jobs.ts'
 import {
   type Acl,
   AclOperation,
   AclPatternType,
   AclPermission,
   AclResourceType,
+  clusterResourceName,
   wildcard,
   wildcardPrincipal
 } from './acl.ts'
@@ -63,13 +64,15 @@ type Rules = ReadonlyMap<string, readonly Rule[]>
 
 /**
  * ACLs can grant only Describe and DescribeConfigs on resources that belong to jobs. Otherwise a wildcard ACL would let
- * a user read another user's data from a job's state, or store a job under another owner's name.
+ * a user read another user's data from a job's state, or store a job under another owner's name. Only for a user with Alter
+ * on the cluster can they also grant Read on a state topic, which a link needs.
  */
 const jobResourceTypes = new Set<number>([
   AclResourceType.topic,
   AclResourceType.group,
   AclResourceType.transactionalId
 ])
+const alterCluster: Action = { operation: AclOperation.alter, resourceType: AclResourceType.cluster }
 const describing = new Set<number>([AclOperation.describe, AclOperation.describeConfigs])
 const jobOperations = new Set<number>([AclOperation.read, AclOperation.write, ...describing])
 
@@ -139,7 +142,14 @@ export class AclRules {
     if (this.#defaults.superUsers.has(actor.principal)) return { allowed: true, rule: 'super user' }
     if (isJobResource(resourceName) && jobResourceTypes.has(action.resourceType)) {
       const allowed = actor.jobResources?.includes(resourceName) === true && jobOperations.has(action.operation)
-      if (allowed || !describing.has(action.operation)) return { allowed, rule: 'reserved for jobs' }
+      const readsState =
+        action.operation === AclOperation.read &&
+        action.resourceType === AclResourceType.topic &&
+        resourceName !== jobsTopic
+      const isGrantable =
+        describing.has(action.operation) ||
+        (readsState && !allowed && this.#decideFor(actor, alterCluster, clusterResourceName).allowed)
+      if (allowed || !isGrantable) return { allowed, rule: 'reserved for jobs' }
     }
     // A sink connector's group is named as in Kafka Connect, so its name does not have the reserved job prefix.
     const isOwnGroup =

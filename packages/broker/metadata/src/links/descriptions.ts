@@ -27,7 +27,7 @@ export interface MirrorDescription extends Mirror {
   readonly producerIdsEnd?: number | undefined
 }
 
-export interface LinkDescription extends Pick<Link, 'topics' | 'excludedTopics' | 'groups' | 'copiesAcls'> {
+export interface LinkDescription extends Pick<Link, 'topics' | 'excludedTopics' | 'groups' | 'copiesAcls' | 'jobs'> {
   readonly copiesSchemas: boolean
 }
 
@@ -50,9 +50,9 @@ export function mirrorConfig(image: MetadataImage, topicName: string, key: strin
     return JSON.stringify(described satisfies MirrorDescription)
   }
   if (link === undefined) return undefined
-  const { topics, excludedTopics, groups, copiesAcls, schemas } = link
+  const { topics, excludedTopics, groups, copiesAcls, schemas, jobs } = link
   const copiesSchemas = schemas === 'topic'
-  return JSON.stringify({ topics, excludedTopics, groups, copiesAcls, copiesSchemas } satisfies LinkDescription)
+  return JSON.stringify({ topics, excludedTopics, groups, copiesAcls, copiesSchemas, jobs } satisfies LinkDescription)
 }
 
 /** The Deny ACL that a promotion adds in the source cluster to stop producers from writing to the topic. */

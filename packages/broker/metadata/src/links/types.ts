@@ -39,6 +39,7 @@ export interface Link {
   readonly configuredGroups?: readonly string[] | undefined
   /** The topics for which a promotion has added a `fenceAcl` at the source. The link does not copy these ACLs. */
   readonly fencedTopics?: readonly string[] | undefined
+  readonly jobs?: readonly LinkedJob[] | undefined
   /** What each task that copies state found when it last reached the source. A task that never did has no entry. */
   readonly differences?: Readonly<Record<string, readonly LinkDifference[]>> | undefined
   /** The mirrors whose records differed from the source's when they were last verified. */
@@ -63,6 +64,21 @@ export interface StrandedRange {
   readonly commits: number
   /** If false, `records` is an upper bound. */
   readonly isExact: boolean
+}
+
+/** A job of the source that a link copies, or has copied. The link copies its state topic whatever the patterns are. */
+export interface LinkedJob {
+  readonly name: string
+  /** The job's id at the source. */
+  readonly id: string
+  readonly stateTopic: string
+  /** The topics with which it changes sides: its outputs, or a sink's inputs. */
+  readonly topics: readonly string[]
+  /** The topics for its rejected records or dead letters, which follow it. */
+  readonly rejects: readonly string[]
+  readonly isSink: boolean
+  /** Set by the entry that makes its state topic writable, or ends the link. From then on it is this cluster's job. */
+  readonly hasMoved?: true | undefined
 }
 
 /**
@@ -234,6 +250,8 @@ export type LinkChange =
   | { readonly kind: 'copy-acls'; readonly link: string; readonly acls: readonly Acl[] }
   /** Stores or removes each setting, unless an operator or another link has given it its value. */
   | { readonly kind: 'copy-settings'; readonly link: string; readonly settings: readonly Setting[] }
+  /** Replaces the link's jobs, except for those that have moved. */
+  | { readonly kind: 'copy-jobs'; readonly link: string; readonly jobs: readonly LinkedJob[] }
   /** Replaces an earlier incident with the same code, topic and partition. */
   | { readonly kind: 'add-incident'; readonly link: string; readonly incident: LinkIncident }
   /** Replaces all recovery points of the link. */

@@ -177,3 +177,15 @@ describe('Write on any topic', () => {
     ['another topic denied', true, [{ resourceName: '*' }, { permission: deny }]]
   ] as const)('%s: %s', (_, allowed, acls) => expect(anyTopic(...acls)).toBe(allowed))
 })
+
+test("an ACL grants Read on a job's state topic only to a user with Alter on the cluster", () => {
+  const everything = acl({ resourceName: '*', operation: AclOperation.all })
+  const cluster = { resourceType: AclResourceType.cluster, resourceName: 'kafka-cluster' }
+  const alter = acl({ ...cluster, operation: AclOperation.alter })
+  const state = '__job.totals.0123456789ab'
+  expect(may([everything], AclOperation.read, state)).toBe(false)
+  expect(may([alter], AclOperation.read, state)).toBe(false)
+  expect(may([everything, alter], AclOperation.read, state)).toBe(true)
+  expect(may([everything, alter], AclOperation.write, state)).toBe(false)
+  expect(may([everything, alter], AclOperation.read, '__jobs')).toBe(false)
+})

@@ -1,5 +1,6 @@
 interface Query {
   readonly state: string
+  readonly details?: Readonly<Record<string, unknown>>
   readonly config: { readonly tables?: readonly { readonly topic: string }[] }
 }
 
@@ -11,6 +12,10 @@ export const standstills: Readonly<Record<string, string>> = {
   stopped: 'is stopped',
   unknown: 'is not responding'
 }
+
+/** The output of a query that is only a copy is kept up to date by its link. */
+export const standstillOf = (query: Query | undefined): string | undefined =>
+  query?.details?.['copiedBy'] === undefined ? standstills[query?.state ?? ''] : undefined
 
 /** Returns `name`, and then the topics whose records reach that query directly or through others. */
 export function withUpstream(name: string, queries: ReadonlyMap<string, Pick<Query, 'config'>>): Set<string> {
@@ -30,7 +35,7 @@ export function upstreamNotes(
   visible: ReadonlySet<string>
 ): string[] {
   const notes = [...withUpstream(name, queries)].slice(1).flatMap((topic) => {
-    const standstill = standstills[queries.get(topic)?.state ?? '']
+    const standstill = standstillOf(queries.get(topic))
     const subject = visible.has(topic) ? `query ${topic}` : 'a query of another user'
     return standstill === undefined
       ? []

@@ -13,6 +13,8 @@ export const differenceCodes: readonly string[] = [
   'group-not-copied',
   'group-offsets-differ',
   'group-on-both-sides',
+  'job-lacks-secrets',
+  'job-not-copied',
   'missing-users',
   'not-applied',
   'not-compared',

@@ -35,6 +35,7 @@ export async function restartConnector(request: HttpRequest): Promise<HttpRespon
     return noContent
   }
   const status = await currentStatus(request, connector)
+  jobsOf(request.node).refuseCopy(connector.name)
   if (connector.target !== 'running' || (isOnlyFailed && status.connector.state !== 'FAILED'))
     return json(status, { status: 202 })
   await restartIfRunning(request, connector)

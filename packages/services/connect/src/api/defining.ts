@@ -4,6 +4,7 @@ import { type JobDefinition, jobsOf, type StoredJob } from '@gregor/jobs'
 import { CONNECTOR_JOB_KIND, configOf, type ConnectorJob } from '../config/index.ts'
 import type { Problem } from '../kit/index.ts'
 import { configIn, creationIn, withName } from './bodies.ts'
+import { lackingSecrets } from './job-copies.ts'
 import { type Connector, connectorOf, findConnector } from './stored-connectors.ts'
 import { isError, validate, type Validated } from './validation.ts'
 import { infoOf } from './views.ts'
@@ -62,6 +63,7 @@ async function store(
     connector: { type: plugin.type, class: plugin.name },
     taskCount: plugin.isSingleTask ? 1 : config.number('tasks.max'),
     broker: validated.broker,
+    lacksSecrets: lackingSecrets(validated.config),
     target
   }
   const jobs = jobsOf(node)
@@ -69,6 +71,14 @@ async function store(
     return jobs.create(caller, { ...program, name: config.string('name'), kind: CONNECTOR_JOB_KIND })
   // Deployment tools keep resending the config, because the masked config that they read never equals their own copy.
   if (previous.owner === caller.principal && isSame(previous.config.config, validated.config)) return previous
+  const { withheld } = previous.config
+  if (
+    withheld !== undefined &&
+    isSame({ ...previous.config.config, ...withheld }, { ...validated.config, ...withheld })
+  ) {
+    const config = { config: validated.config, withheld } satisfies ConnectorJob
+    return jobs.supplySecrets(caller, previous, { config, lacksSecrets: program.lacksSecrets })
+  }
   return jobs.replace(caller, previous, { ...program, keepState: true, outlivesOwner: true })
 }
 

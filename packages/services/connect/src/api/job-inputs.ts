@@ -1,9 +1,9 @@
-import type { StoredJob } from '@gregor/jobs'
+import type { JobDefinition } from '@gregor/jobs'
 import type { ConnectorJob } from '../config/index.ts'
 import { selectionOf } from '../runtime/sink/input-topics.ts'
 
 /** Returns a test for the topics that a connector reads. */
-export function inputsOf({ connector, config }: StoredJob): (topic: string) => boolean {
+export function inputsOf({ connector, config }: JobDefinition): (topic: string) => boolean {
   if (connector?.type !== 'sink') return () => false
   const {
     topics = '',

@@ -5,6 +5,7 @@ import { registryHandlers, runtimeHandlers } from '../runtime/broker-handlers.ts
 import type { ChildSettings } from '../runtime/calls.ts'
 import { readStoredState } from '../runtime/stored-offsets.ts'
 import { childSettings, resolveOn } from './child-settings.ts'
+import { connectorCopying } from './job-copies.ts'
 import { openProbe } from './measure.ts'
 import { tablesInTopics } from './source-tables.ts'
 
@@ -18,6 +19,7 @@ export const connectorJobKind: JobKind = {
     'connect.settings': () => settingsOf(run),
     'connect.sourceTables': (topics: readonly string[]) => tablesInTopics(run, topics)
   }),
+  ...connectorCopying,
   openProbe,
   async savedTables(node, job) {
     const { tables } = await readStoredState((visit) => openStateTopic(node, job).replay(visit), 'table:')

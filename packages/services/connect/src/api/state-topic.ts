@@ -1,6 +1,6 @@
 import { within } from '@gregor/base'
 import { HttpError, type HttpRequest } from '@gregor/http'
-import { openStateTopic } from '@gregor/jobs'
+import { jobsOf, openStateTopic } from '@gregor/jobs'
 import { readStoredState, type StateRecord, type StoredState } from '../runtime/stored-offsets.ts'
 import type { Connector } from './stored-connectors.ts'
 
@@ -21,5 +21,6 @@ export function readState(request: HttpRequest, connector: Connector): Promise<S
 }
 
 export function writeState(request: HttpRequest, connector: Connector, records: readonly StateRecord[]): Promise<void> {
+  jobsOf(request.node).refuseCopy(connector.name)
   return inTime(request, openStateTopic(request.node, connector).append(records, request.signal))
 }

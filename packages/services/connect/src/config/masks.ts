@@ -86,4 +86,19 @@ export function restoreSecrets(values: Values, stored: Values = {}): { config: V
   return { config: problems.length === 0 ? config : values, problems }
 }
 
+/**
+ * Replaces the masked values that a link has got with the secrets that this cluster has. `withheld` has the masked values
+ * for which a user has set secrets here. As in `restoreSecrets`, no secret is kept if an address has changed.
+ */
+export function withOwnSecrets(values: Values, stored: Values, withheld: Values = {}): Values {
+  const shown = { ...maskConfig(stored).masked, ...withheld }
+  const addresses = [...keysByName(stored).values(), ...keysByName(values).values()].filter((key) => key.isAddress)
+  const masked = maskConfig(values).masked
+  if (addresses.some((key) => addressOf(masked, key) !== addressOf(shown, key))) return values
+  const isKept = (name: string): boolean => values[name]!.includes(SECRET_MASK) && shown[name] === values[name]
+  return Object.fromEntries(
+    Object.keys(values).map((name) => [name, (isKept(name) ? stored[name] : undefined) ?? values[name]!])
+  )
+}
+
 const addressOf = (values: Values, key: ConfigKey): string => (values[key.name] ?? key.default ?? '').trim()

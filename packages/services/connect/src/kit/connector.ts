@@ -243,6 +243,11 @@ export interface SinkBatch {
 export interface AssignedPartition extends TopicPartition {
   /** Changes if the topic is deleted and created again. */
   readonly topicId: string
+  /**
+   * When the topic moved to another cluster, and the offset from which that cluster wrote, oldest first. A position
+   * beyond that offset, which the cluster before it has stored in the target, counts other records.
+   */
+  readonly takeovers?: readonly { readonly atMs: number; readonly offset: number }[]
 }
 
 export interface GroupOffset extends KafkaOffset {

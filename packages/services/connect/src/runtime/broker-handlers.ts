@@ -2,7 +2,7 @@ import { err, ok } from '@gregor/base'
 import { ConfigResourceType } from '@gregor/config'
 import { type Caller, HttpError, type HttpNode, permissions, topicConfigOf } from '@gregor/http'
 import type { JobDefinition } from '@gregor/jobs'
-import { forwardingOf, isInternalTopic, isReadOnly, superUsersOf } from '@gregor/metadata'
+import { forwardingOf, isInternalTopic, isReadOnly, superUsersOf, takeoversOf } from '@gregor/metadata'
 import { problemOfField, readRulesOf, registryOf } from '@gregor/registry'
 import type { CallHandlers } from '@gregor/runtime/children'
 import type { RegistryCalls } from '../converters/registry/calls.ts'
@@ -33,6 +33,10 @@ export const runtimeHandlers = (node: HttpNode, owner: Caller, job: Pick<JobDefi
           : undefined,
       refusal: refusalOf(node, owner, topic)
     }
+  },
+  'connect.takeovers': ({ topic }: { readonly topic: string }) => {
+    owner.require(permissions.topic.describe, topic)
+    return takeoversOf(node.metadata.image, topic)
   },
   'connect.schemaProblem': async ({ topic, field, head }: SchemaQuestion): Promise<string | null> => {
     owner.require(permissions.topic.write, topic)

@@ -1,6 +1,6 @@
 import { expect, test } from '@jest/globals'
 import { maskText } from '../../src/config/mask-text.ts'
-import { maskConfig, restoreSecrets } from '../../src/config/masks.ts'
+import { maskConfig, restoreSecrets, withOwnSecrets } from '../../src/config/masks.ts'
 
 const stored = {
   'connector.class': 'database-sink',
@@ -123,4 +123,14 @@ test('accepts a new password with a few asterisks, and the stored one with many'
   const starry = { ...stored, 'connection.password': 'a***b' }
   expect(restoreSecrets({ ...stored, 'connection.password': '*a**b' }, stored).problems).toEqual([])
   expect(restoreSecrets(starry, starry).problems).toEqual([])
+})
+
+test('a copy keeps the secrets that this cluster has, unless the source has changed the address', () => {
+  expect(withOwnSecrets({ ...masked, topics: 'bids' }, stored)).toEqual({ ...stored, topics: 'bids' })
+  const referring = { ...stored, 'connection.password': '${env:GREGOR_SECRET_SHOP}' }
+  expect(withOwnSecrets(masked, referring, { 'connection.password': masked['connection.password']! })).toEqual(
+    referring
+  )
+  const moved = maskConfig({ ...stored, 'connection.url': 'jdbc:postgresql://other/shop' }).masked
+  expect(withOwnSecrets(moved, stored)).toEqual(moved)
 })

@@ -31,17 +31,17 @@ export class Definitions {
   }
 }
 
+export const isValidJob = (job: StoredJob): boolean =>
+  [job.id, job.kind, job.owner, job.ownerAddress, job.revision].every((field) => typeof field === 'string') &&
+  // The id is used as a directory name.
+  /^\w+$/.test(job.id) &&
+  ['running', 'paused', 'stopped'].includes(job.target) &&
+  [job.partition, job.taskCount].every((count) => Number.isInteger(count) && count >= 0 && count <= 10_000)
+
 function parseJob(text: string): StoredJob | undefined {
   try {
     const { version, ...job } = JSON.parse(text) as StoredJob & { readonly version: unknown }
-    const isValid =
-      version === VERSION &&
-      [job.id, job.kind, job.owner, job.ownerAddress, job.revision].every((field) => typeof field === 'string') &&
-      // The id is used as a directory name.
-      /^\w+$/.test(job.id) &&
-      ['running', 'paused', 'stopped'].includes(job.target) &&
-      [job.partition, job.taskCount].every((count) => Number.isInteger(count) && count >= 0 && count <= 10_000)
-    return isValid ? job : undefined
+    return version === VERSION && isValidJob(job) ? job : undefined
   } catch {
     return undefined
   }

@@ -1,5 +1,6 @@
 import { stoppedTables, stopReasons } from '@gregor/admin/jobs'
 import { asError, pause } from '@gregor/base'
+import { cacheIdOf } from '../core/holds.ts'
 import { combineTables } from '../core/tables.ts'
 import { combineReports, type LocalStatus, nextPauseMs } from '../core/task-state.ts'
 import type { StoredJob } from '../job.ts'
@@ -20,6 +21,9 @@ const ERROR_CHARACTERS_MAX = 2000
 /** Keeps one revision of a job in its target state on this broker, until `stop` is called. */
 export class Assignment {
   readonly job: StoredJob
+  /** Whether the job is paused here although its definition may say otherwise. See `whyHeld`. */
+  readonly isHeld: boolean
+  readonly cacheId: string
   /**
    * Resolves when the previous revision's process has exited. For a paused or stopped job, it also waits until the
    * transactional ids are fenced.
@@ -36,13 +40,18 @@ export class Assignment {
   #restarts = 0
   #error: string | null = null
 
-  constructor(job: StoredJob, previous: Promise<void> | undefined, ports: RunnerPorts) {
+  constructor(stored: StoredJob, previous: Promise<void> | undefined, ports: RunnerPorts, isHeld: boolean) {
+    const job: StoredJob = isHeld && stored.target === 'running' ? { ...stored, target: 'paused' } : stored
     this.job = job
+    this.isHeld = isHeld
+    this.cacheId = cacheIdOf(ports.node.metadata.image, job)
     this.#ports = ports
     this.#saved = new SavedReports(job, ports)
     this.#probed = new ProbedDetails(job, ports)
     this.settled = this.#settle(previous)
     this.done = this.settled.then(() => (job.target === 'running' ? this.#repeat(() => this.#runProcess()) : undefined))
+    // The topics and the external systems of a copy are the business of the cluster that runs the job.
+    if (isHeld) return
     void this.#maintain()
     void this.settled.then(() => this.#probed.watch(() => this.status.state, this.#stop.signal))
   }
@@ -122,7 +131,7 @@ export class Assignment {
 
   async #runProcess(): Promise<void> {
     this.#ports.node.logger.info({ job: this.job.name }, 'starting a job')
-    this.#process = new JobProcess(this.job, this.#ports)
+    this.#process = new JobProcess(this.job, this.cacheId, this.#ports)
     try {
       await this.#process.run(this.#stop.signal)
     } finally {

@@ -22,13 +22,15 @@ export class JobProcess {
   /** The time by which all tasks had reported at least once. */
   reportedAtMs: number | undefined
   readonly #job: StoredJob
+  readonly #cacheId: string
   readonly #ports: RunnerPorts
   #child: Child | undefined
   #pingedAtMs: number | undefined
   #mask = (text: string): string => text
 
-  constructor(job: StoredJob, ports: RunnerPorts) {
+  constructor(job: StoredJob, cacheId: string, ports: RunnerPorts) {
     this.#job = job
+    this.#cacheId = cacheId
     this.#ports = ports
   }
 
@@ -74,7 +76,7 @@ export class JobProcess {
       transactionalId,
       groupId: groupIdOf(job),
       stateTopic: stateTopicOf(job),
-      directory: await this.#ports.directories.create(job.id, task),
+      directory: await this.#ports.directories.create(this.#cacheId, task),
       memoryBytes
     }))
     return { job, tasks: await Promise.all(tasks) }

@@ -3,7 +3,7 @@ import type { Child, ChildProgram } from '@gregor/runtime/children'
 import type { JobKinds } from '../job-kind.ts'
 import type { JobResources } from '../store/resources.ts'
 
-/** The jobs' cache directories on this broker, by job id. */
+/** The jobs' cache directories on this broker, by `cacheIdOf`. */
 export interface Directories {
   /** Returns the path. */
   create(id: string, task: number): Promise<string>

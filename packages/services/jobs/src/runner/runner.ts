@@ -1,6 +1,7 @@
 import { asError, pause, within } from '@gregor/base'
-import { hasJobs, jobNameOf } from '@gregor/metadata'
+import { hasJobs, isReadOnly, jobNameOf } from '@gregor/metadata'
 import { Unavailable } from '@gregor/runtime'
+import { cacheIdOf, whyHeld } from '../core/holds.ts'
 import { brokerOf, stateTopicOf } from '../core/names.ts'
 import type { LocalStatus } from '../core/task-state.ts'
 import type { StoredJob } from '../job.ts'
@@ -89,12 +90,17 @@ export class Runner {
     return [...known.jobs.values()].filter((job) => brokerOf(job, leaders) === node.nodeId)
   }
 
+  #isHeld(job: StoredJob): boolean {
+    return whyHeld(this.#ports.node.metadata.image, job) !== undefined
+  }
+
   /** Stops the assignments that are out of date, and returns the jobs that have no assignment. */
   #stopUnwanted(): StoredJob[] {
     const wanted = new Map(this.#wanted().map((job) => [job.name, job]))
     for (const [name, assignment] of this.#assignments) {
       if (assignment.isStopped) continue
-      if (wanted.get(name)?.revision === assignment.job.revision) {
+      const job = wanted.get(name)
+      if (job?.revision === assignment.job.revision && this.#isHeld(job) === assignment.isHeld) {
         wanted.delete(name)
         continue
       }
@@ -116,7 +122,10 @@ export class Runner {
 
   #onCaughtUp(): void {
     for (const job of this.#stopUnwanted()) {
-      this.#assignments.set(job.name, new Assignment(job, this.#assignments.get(job.name)?.done, this.#ports))
+      this.#assignments.set(
+        job.name,
+        new Assignment(job, this.#assignments.get(job.name)?.done, this.#ports, this.#isHeld(job))
+      )
     }
     const ids = Array.from(this.#store.known.jobs.values(), ({ id }) => id).join()
     if (ids !== this.#knownIds) this.#wakeHousekeeping.abort()
@@ -132,7 +141,7 @@ export class Runner {
 
   async #keepHouse(): Promise<void> {
     const { scheduler, logger } = this.#ports.node
-    const inUse = (): string[] => Array.from(this.#assignments.values(), ({ job }) => job.id)
+    const inUse = (): string[] => Array.from(this.#assignments.values(), ({ cacheId }) => cacheId)
     while (!this.#stop.signal.aborted) {
       this.#wakeHousekeeping = new AbortController()
       let delayMs = HOUSEKEEPING_MS
@@ -158,15 +167,17 @@ async function removeLeftovers(
   // Directories and topics are listed before the definitions are read, so that those of a new job are never mistaken
   // for leftovers.
   const ids = await directories.list()
-  const topics = store.leaders[0] === node.nodeId ? Array.from(image.topics.values(), ({ name }) => name) : []
+  const topics = store.leaders[0] === node.nodeId ? [...image.topics.values()] : []
   const { jobs, unreadable } = await store.current()
   if (topics.length > 0 && hasJobs(image)) await resources.limitErasingDelays()
   if (unreadable.size > 0) return
-  const keptIds = new Set([...Array.from(jobs.values(), ({ id }) => id), ...idsInUse()])
+  const keptIds = new Set([...Array.from(jobs.values(), (job) => cacheIdOf(image, job)), ...idsInUse()])
   const keptTopics = new Set(Array.from(jobs.values(), stateTopicOf))
   const deletesTopics = hasJobs(image)
   for (const id of ids) if (!keptIds.has(id)) await directories.remove(id)
-  for (const topic of deletesTopics ? topics : []) {
-    if (jobNameOf(topic) !== undefined && !keptTopics.has(topic)) await resources.deleteTopic(topic)
+  for (const { id, name } of deletesTopics ? topics : []) {
+    if (jobNameOf(name) === undefined || keptTopics.has(name)) continue
+    // A link stores a job only after its state topic has arrived, and removes both itself.
+    if (!isReadOnly(image.mirrors.get(id))) await resources.deleteTopic(name)
   }
 }

@@ -130,8 +130,11 @@ export class JobResources {
    */
   async remove(job: JobDefinition): Promise<void> {
     if (job.connector?.type !== 'source') await this.deleteTopic(stateTopicOf(job))
-    if (job.connector !== undefined || !this.#exists(internalTopics.consumerOffsets)) return
-    const group = groupIdOf(job)
+    if (job.connector === undefined) await this.deleteGroup(groupIdOf(job))
+  }
+
+  async deleteGroup(group: string): Promise<void> {
+    if (!this.#exists(internalTopics.consumerOffsets)) return
     await this.#retry(async ({ cluster, pause }) => {
       const coordinator = await cluster.coordinator(group, pause)
       const { errorCode } = (await coordinator.request(DeleteGroupsApi, { groupsNames: [group] })).results[0]!

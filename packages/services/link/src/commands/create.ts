@@ -28,6 +28,7 @@ import {
 import { describeTopicAcls } from './fence.ts'
 import { changeResult } from './manage.ts'
 import { namedMirrors, namesOf, POLL_MS } from './mirrors.ts'
+import { preparedFor, withFirstJobs } from './moving-jobs.ts'
 import { patternWarnings, requireTopicPatterns, unmatchedAmong } from './patterns.ts'
 import {
   listSourceGroups,
@@ -50,7 +51,7 @@ export async function create(context: CommandContext, command: LinkCommand<'crea
   }
   const { sourceClusterId, warnings } = await checkFromAllBrokers(context, { name, bootstrap, client })
   const isRegistryTaken = command.schemas === undefined && (await hasOwnSchemas(context))
-  const link: Link = {
+  let link: Link = {
     name,
     bootstrap,
     client,
@@ -66,12 +67,13 @@ export async function create(context: CommandContext, command: LinkCommand<'crea
     forwardsWrites: command.forwardsWrites ?? false,
     bytesPerSecond: command.bytesPerSecond
   }
-  const found = await withSource(context, link, (source) =>
-    atSource(link, checkTopics(context, source, link, { given: { ...command, topics: link.topics } }))
-  )
+  const found = await withSource(context, link, async (source) => {
+    link = await withFirstJobs(context, source, link)
+    return atSource(link, checkTopics(context, source, link, { given: { ...command, topics: link.topics } }))
+  })
   if (isRegistryTaken && found.hasSchemas) warnings.push(schemasNotCopied)
   if (command.dryRun !== true) {
-    await context.change({ kind: 'create-link', link })
+    await context.change({ kind: 'create-link', link: await preparedFor(context, link) })
     warnings.push(...(await awaitMirrors(context, name, found.topics)))
   }
   return { ...changeResult(command, found.topics, [...warnings, ...found.warnings]), sourceClusterId }

@@ -1,5 +1,6 @@
 import { partitionText, type TopicPartition, unlessFailed } from '@gregor/client'
 import {
+  copiedJobsOf,
   isReadOnly,
   type Link,
   type LinkProblem,
@@ -8,6 +9,7 @@ import {
   type MirrorState,
   type MirrorTransition
 } from '@gregor/metadata'
+import { withJobTopics } from '../state/jobs/job-topics.ts'
 import { nameMatcher } from '../state/select-topics.ts'
 import type { PartitionReport } from '../reports.ts'
 import { type CommandContext, problemOf, RefusedError, wait } from './context.ts'
@@ -61,8 +63,11 @@ export function select<Item extends { readonly topic: string }>(
   return items.filter(({ topic }) => isIncluded(topic) && !isExcluded(topic))
 }
 
-export const selectReadOnly = (context: CommandContext, link: string, selection: TopicSelection): NamedMirror[] =>
-  select(namedMirrors(context, link), selection, link).filter(isReadOnly)
+export function selectReadOnly(context: CommandContext, link: string, selection: TopicSelection): NamedMirror[] {
+  const all = namedMirrors(context, link)
+  const jobs = copiedJobsOf(context.image.links.get(link) ?? {})
+  return withJobTopics(all.filter(isReadOnly), select(all, selection, link), jobs, selection)
+}
 
 export const partitionsOf = ({ image }: Pick<CommandContext, 'image'>, mirrors: readonly Mirror[]) =>
   mirrors.flatMap(({ topicId }) => image.topics.get(topicId)?.partitions ?? [])

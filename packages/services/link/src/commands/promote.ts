@@ -51,6 +51,7 @@ import {
   type Reports,
   selectReadOnly
 } from './mirrors.ts'
+import { awaitNewJobs, checkJobs, haltJobs, withoutJobOutputs } from './moving-jobs.ts'
 import { listSourceTopics } from './source-topics.ts'
 import type { LinkCommand, LinkResults, StatusProblem } from './types.ts'
 import { nameWriters } from './writers.ts'
@@ -78,6 +79,7 @@ export async function promote(context: CommandContext, command: Command): Promis
   return withSource(context, link, async (source) => {
     await awaitDeletions(context, source, { link, selection: command, deadlineMs })
     const warnings: LinkProblem[] = []
+    await awaitNewJobs(context, source, link.name)
     const clashes = isWholeLink(command) ? await awaitNewTopics(context, source, link, deadlineMs) : []
     await refuseEarly(context, command, clashes)
     let differences: StatusProblem[] = []
@@ -90,6 +92,7 @@ export async function promote(context: CommandContext, command: Command): Promis
       requireAccepted,
       warnings
     }
+    await checkJobs(promotion)
     const startedMs = context.clock.wallMs()
     const topics = namesOf(promotion.mirrors)
     const toFence = command.fence === true ? await atSource(link, checkFence(source, topics)) : []
@@ -222,7 +225,7 @@ async function rehearse(promotion: Checked, command: Command, deadlineMs: number
   const { context, link } = promotion
   const startedMs = context.clock.wallMs()
   try {
-    await drain(promotion, limitsOf(promotion, { ...command, fence: false }, deadlineMs))
+    await drain(withoutJobOutputs(promotion), limitsOf(promotion, { ...command, fence: false }, deadlineMs))
     await copyState(promotion, deadlineMs)
   } catch (error) {
     if (!(error instanceof WritersError) || !(command.fence === true || link.forwardsWrites)) throw error
@@ -282,6 +285,7 @@ async function close(promotion: Checked, command: Command, deadlineMs: number, t
       promotion,
       ({ state, forwardsInFlight = 0 }) => state === 'promoting' && forwardsInFlight === 0
     )
+  await haltJobs(promotion)
   await addFence(context, source, link, toFence)
   const limits = limitsOf(promotion, command, deadlineMs)
   const ends = await drain(promotion, limits)

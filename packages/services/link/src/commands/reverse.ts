@@ -5,16 +5,19 @@ import {
   AclOperation,
   aclText,
   fenceAcl,
+  isJobResource,
   isReadOnly,
   type Link,
   LINK_CONFIG,
   type LinkDescription,
+  type LinkedJob,
   type LinkProblem,
   MIRROR_CONFIG,
   type MirrorDescription,
   type TopicImage
 } from '@gregor/metadata'
 import { divergedTopicOf } from '../records/diverged.ts'
+import { withJobTopics } from '../state/jobs/job-topics.ts'
 import { leaderEpochsOf } from '../state/offsets/source-ends.ts'
 import { nameMatcher, schemasTopic, topicMatcher } from '../state/select-topics.ts'
 import type { Source } from '../source.ts'
@@ -24,6 +27,7 @@ import { aclProblems, clashesAmong, validate } from './create.ts'
 import { divergenceOf } from './diverged.ts'
 import { changeResult } from './manage.ts'
 import { isWholeLink, namesOf, select } from './mirrors.ts'
+import { haltOwnJobs, reversedJobs } from './moving-jobs.ts'
 import { prepareOwnGroups } from './own-groups.ts'
 import { isDenied, listSourceTopics, missingPermissions, readJsonConfig, type SourceTopic } from './source-topics.ts'
 import type { LinkCommand, LinkResults } from './types.ts'
@@ -62,6 +66,7 @@ export async function reverse(context: CommandContext, command: Command): Promis
   const { link, pairs, warnings } = await withSource(context, connection, (source) =>
     atSource(connection, plan(context, source, command, connection))
   )
+  if (command.dryRun !== true && pairs.length > 0) await haltOwnJobs(context, link)
   const points = pairs.flatMap(({ topic, here, there }) =>
     here.partitions.map(({ partition }) => ({
       topic,
@@ -97,7 +102,12 @@ export async function reverse(context: CommandContext, command: Command): Promis
     const fences = pairs.filter(({ there }) => there.isFenced).map(({ topic }) => fenceAcl(topic))
     await context.change({ kind: 'reverse-link', link, topics, removedAcls: fences })
   }
-  return { ...changeResult(command, namesOf(pairs), [...checked.warnings, ...warnings]), sourceClusterId, diverged }
+  const saved = diverged.filter(({ topic }) => !isJobResource(topic))
+  return {
+    ...changeResult(command, namesOf(pairs), [...checked.warnings, ...warnings]),
+    sourceClusterId,
+    diverged: saved
+  }
 }
 
 type Connection = Pick<Link, 'name' | 'bootstrap' | 'client' | 'sourceClusterId' | 'bytesPerSecond'>
@@ -119,10 +129,13 @@ async function plan(context: CommandContext, source: Source, command: Command, c
     )
   )
   const described = shared.filter((one) => !isDenied(one.topicAuthorizedOperations, AclOperation.describeConfigs))
-  const pairs = pairsOf(context, command, described, await readJsonConfig(source, namesOf(described), MIRROR_CONFIG))
-  const first = namesOf(pairs).slice(0, 1)
+  const descriptions = await readJsonConfig<MirrorDescription>(source, namesOf(described), MIRROR_CONFIG)
+  const first = [...descriptions].flatMap(([topic, { link }]) => (link === command.name ? topic : [])).slice(0, 1)
   const [original] = (await readJsonConfig<LinkDescription>(source, first, LINK_CONFIG)).values()
-  const draft = linkFor(context, connection, isWholeLink(command) ? original : undefined, original, namesOf(pairs))
+  const pairs = pairsOf(context, command, described, descriptions, original?.jobs ?? [])
+  const jobs = await reversedJobs(context, command.name, original?.jobs ?? [], namesOf(pairs))
+  const names = namesOf(pairs).filter((topic) => !isJobResource(topic))
+  const draft = { ...linkFor(context, connection, isWholeLink(command) ? original : undefined, original, names), jobs }
   const isCopied = topicMatcher(draft)
   // A running link may have created mirrors since `shared` was computed.
   const others = all.filter((one) => isCopied(one.topic) && !isShared(one))
@@ -171,7 +184,8 @@ function pairsOf(
   { image }: CommandContext,
   command: Command,
   shared: readonly SourceTopic[],
-  descriptions: ReadonlyMap<string, MirrorDescription>
+  descriptions: ReadonlyMap<string, MirrorDescription>,
+  jobs: readonly LinkedJob[]
 ): Pair[] {
   const { name } = command
   const copied = shared.flatMap((one) => {
@@ -189,9 +203,10 @@ function pairsOf(
     const message = `the other cluster has no topics that link ${name} copied from this cluster`
     throw new RefusedError('not-found', problem('nothing-to-reverse', message, nextStep))
   }
-  const pairs = select(ofLink, command, name).filter(
+  const candidates = ofLink.filter(
     ({ here }) => image.mirrors.get(here.id)?.link !== name || !isReadOnly(image.mirrors.get(here.id))
   )
+  const pairs = withJobTopics(candidates, select(ofLink, command, name), jobs, command)
   const namesWhere = (test: (pair: Pair) => boolean): string[] => namesOf(pairs.filter(test))
   refuseIfAny([
     ...problemOf(

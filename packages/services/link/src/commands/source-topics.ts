@@ -1,6 +1,6 @@
 import { checked } from '@gregor/client'
 import { ConfigResourceType } from '@gregor/config'
-import { AclOperation, type Link, type LinkProblem } from '@gregor/metadata'
+import { AclOperation, isJobResource, type Link, type LinkProblem } from '@gregor/metadata'
 import { ErrorCode } from '@gregor/protocol'
 import { DescribeConfigsApi } from '@gregor/protocol/messages/describe-configs'
 import { ListGroupsApi } from '@gregor/protocol/messages/list-groups'
@@ -51,7 +51,7 @@ export function missingPermissions(
     const denied = topics
       .filter((one) => isDenied(one.topicAuthorizedOperations, operation))
       .map(({ topic }) => topic)
-      .filter((topic) => operation !== write || topic !== schemasTopic)
+      .filter((topic) => operation !== write || (topic !== schemasTopic && !isJobResource(topic)))
     const flags = denied.includes(schemasTopic) ? '--exclude and --schemas none' : '--exclude'
     return problemOf(
       denied,

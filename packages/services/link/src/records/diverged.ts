@@ -1,4 +1,5 @@
 import { checked, KafkaError, Producer, retry } from '@gregor/client'
+import { isJobResource } from '@gregor/metadata'
 import {
   batchesOf,
   type BatchHeader,
@@ -59,6 +60,8 @@ export async function saveDiverged(
   range: Range,
   isCurrent: () => boolean
 ): Promise<number> {
+  // A job's state means nothing without the rest of it, and may be read only by few users.
+  if (isJobResource(mirror.topic)) return 0
   const { local } = context.ports
   const batches = () => ownBatches(context, mirror, range, isCurrent)
   const abortedBatches = await findAbortedBatches(batches())

@@ -2,6 +2,7 @@ import type { NodeCall } from '@gregor/runtime/calls'
 import type { LinkContext } from '../parts.ts'
 import { configuredGroups } from './configured-groups.ts'
 import { cutCalls } from './cut.ts'
+import { jobCalls } from './jobs.ts'
 import type { SourceCallContext } from './source-call.ts'
 import { serveUsers } from './users.ts'
 
@@ -9,5 +10,6 @@ import { serveUsers } from './users.ts'
 export const sourceCalls = (context: LinkContext): NodeCall<SourceCallContext>[] => [
   configuredGroups(context.image),
   ...cutCalls(context),
-  serveUsers(context)
+  serveUsers(context),
+  ...jobCalls(context)
 ]

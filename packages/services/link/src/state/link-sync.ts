@@ -5,6 +5,7 @@ import type { SyncReport } from '../reports.ts'
 import { compareState, type StateComparison } from '../verify/compare-state.ts'
 import { AclCopier } from './acl-copier.ts'
 import { FailoverWatch } from './failover-watch.ts'
+import { JobCopier } from './jobs/job-copier.ts'
 import { KnownDifferences } from './known-differences.ts'
 import { GroupConfigCopier } from './group-config-copier.ts'
 import { LateCommits } from './offsets/late-commits.ts'
@@ -40,6 +41,7 @@ export class LinkSync {
       users: new TaskRunner(context, link, this.#users),
       schemas: new TaskRunner(context, link, new SchemaCopier(context)),
       groupConfigs: new TaskRunner(context, link, new GroupConfigCopier(context)),
+      jobs: new TaskRunner(context, link, new JobCopier(context)),
       offsets: new TaskRunner(context, link, this.#offsets),
       lateCommits: new TaskRunner(context, link, new LateCommits(context)),
       watch: new TaskRunner(context, link, new FailoverWatch(context))

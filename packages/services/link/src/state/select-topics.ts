@@ -1,4 +1,4 @@
-import { isInternalTopic, isJobResource, type Link } from '@gregor/metadata'
+import { copiedJobsOf, isInternalTopic, isJobResource, type Link, SINK_GROUP_PREFIX } from '@gregor/metadata'
 
 export const schemasTopic = '_schemas'
 export const DIVERGED_SUFFIX = '.diverged'
@@ -30,32 +30,38 @@ function containsInOrder(name: string, parts: readonly string[]): boolean {
   return name.length - last.length >= position && name.endsWith(last)
 }
 
-/** Returns a test for whether the link copies a group's offsets. Jobs are not copied, so neither are their groups. */
-export function groupMatcher({ groups }: Pick<Link, 'groups'>): (name: string) => boolean {
+/** Returns a test for whether the link copies a group's offsets. A job's group is copied while the job is. */
+export function groupMatcher({ groups, jobs = [] }: Pick<Link, 'groups' | 'jobs'>): (name: string) => boolean {
   const isIncluded = nameMatcher(groups)
-  return (name) => isIncluded(name) && !isJobResource(name)
+  const ofJobs = new Map(
+    jobs.map(({ name, stateTopic, isSink, hasMoved }) => [isSink ? SINK_GROUP_PREFIX + name : stateTopic, !hasMoved])
+  )
+  return (name) => ofJobs.get(name) ?? (isIncluded(name) && !isJobResource(name))
 }
 
-type Selection = Pick<Link, 'topics' | 'excludedTopics' | 'schemas'>
+type Selection = Pick<Link, 'topics' | 'excludedTopics' | 'schemas' | 'jobs'>
 
 /**
  * Returns a test for whether the link copies a topic. The link's `schemas` setting alone determines whether `_schemas`
  * is copied.
  */
-export function topicMatcher({ topics, excludedTopics, schemas }: Selection): (name: string) => boolean {
-  const isIncluded = nameMatcher(topics)
+export function topicMatcher({ topics, excludedTopics, schemas, jobs }: Selection): (name: string) => boolean {
+  const copiedJobs = copiedJobsOf({ jobs })
+  const states = new Set(copiedJobs.map(({ stateTopic }) => stateTopic))
+  const isIncluded = nameMatcher([...topics, ...copiedJobs.flatMap(({ rejects }) => rejects)])
   const isExcluded = nameMatcher(excludedTopics)
   // Each cluster must be able to write to its own topics for diverged records, so patterns never match these topics.
   const isDiverged = (name: string): boolean => name.endsWith(DIVERGED_SUFFIX) && !topics.includes(name)
   return (name) =>
     name === schemasTopic
       ? schemas === 'topic'
-      : isIncluded(name) &&
-        !isExcluded(name) &&
-        !isInternalTopic(name) &&
-        !isJobResource(name) &&
-        !vendorTopic.test(name) &&
-        !isDiverged(name)
+      : states.has(name) ||
+        (isIncluded(name) &&
+          !isExcluded(name) &&
+          !isInternalTopic(name) &&
+          !isJobResource(name) &&
+          !vendorTopic.test(name) &&
+          !isDiverged(name))
 }
 
 /** Selects the topics that a link copies from the topics of a Metadata response. */

@@ -25,6 +25,7 @@ interface TopicDefinition {
 }
 
 interface ReplayRange {
+  readonly from?: number
   /** Skips the records before the first one with this timestamp or a later one. */
   readonly sinceMs?: number
   /** Set this to false if the service uses no transactions, so that another client's transaction cannot block it. */
@@ -93,7 +94,7 @@ export class InternalTopic {
     await this.#run(async (session) => {
       const [first] =
         sinceMs === undefined ? [] : await retry(session, () => offsetsAt(session.cluster, [place], sinceMs))
-      const options = { from: first?.offset ?? 0, readCommitted, fetchBytesMax: FETCH_BYTES }
+      const options = { from: first?.offset ?? range.from ?? 0, readCommitted, fetchBytesMax: FETCH_BYTES }
       for await (const { records } of replay(session, place, options)) visit(records)
     }, signal)
   }

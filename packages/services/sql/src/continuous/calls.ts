@@ -46,6 +46,8 @@ export interface RunCalls {
   /** The result columns of the query that writes a topic. The response waits for a switch that is under way. */
   'sql.writtenColumns': (input: { readonly topic: string }) => readonly Column[] | null
   'sql.deleteRetentionMs': (input: { readonly topic: string }) => number
+  /** When a query's output last moved to this cluster, and whether its state came with it. Null if it never moved. */
+  'sql.outputMove': (input: { readonly name: string }) => { readonly atMs: number; readonly hasState: boolean } | null
   'sql.timeLimits': (input: null) => { readonly transactionMsMax: number; readonly statementMsMax: number }
   /** The last checkpoint of each task that has one. */
   'sql.checkpoints': (input: { readonly name: string }) => Checkpoint[]

@@ -46,6 +46,8 @@ interface QueryOutput {
   readonly partitions: number
   /** The first offset of each partition when the view was last written in full. */
   readonly logStarts?: readonly number[]
+  /** When the topic moved to this cluster, if that was before the state was last made to agree with it. */
+  readonly movedAtMs?: number | undefined
   /** Set if the values are framed with the id of a registered schema. */
   readonly schemaId?: number
   /** The schemas of the rows that a view wrote before its columns widened. Only Avro needs the columns. */

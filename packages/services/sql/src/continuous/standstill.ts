@@ -1,4 +1,4 @@
-import { standstills, upstreamNotes } from '@gregor/admin/jobs/upstream-notes'
+import { standstillOf, standstills, upstreamNotes } from '@gregor/admin/jobs/upstream-notes'
 import { plural } from '@gregor/base/format'
 import { asking } from '../tables/calls.ts'
 import type { QueryStatus } from './calls.ts'
@@ -27,7 +27,7 @@ export function activityText({ state, lag, restarts }: Activity): string | undef
 
 /** Tells a reader of the topic `name` which queries stand still, among its writer and those that feed it. */
 export function staleNotes(...[name, queries, visible]: Parameters<typeof upstreamNotes>): string[] {
-  const standstill = standstills[queries.get(name)?.state ?? '']
+  const standstill = standstillOf(queries.get(name))
   const own = standstill === undefined ? [] : [`${name} may be out of date, because its query ${standstill}`]
   return [...own, ...upstreamNotes(name, queries, visible)].map((note) => `${note}. See SHOW QUERIES.`)
 }

@@ -12,7 +12,7 @@ const APPLY_POLL_MS = 2
 /** Connects links to a node. The daemon and the simulator differ only in how they reach the source. */
 export async function startLinks(
   { controller, http, ...parts }: LinkParts,
-  outside: Pick<LinkPorts, 'dialSource' | 'registries'>
+  outside: Pick<LinkPorts, 'dialSource' | 'registries' | 'jobs'>
 ): Promise<Links> {
   const local = (await http()).self.openSession({ clientId: 'gregor-link' })
   const { image, client } = controller

@@ -23,6 +23,7 @@ import type { Consequences } from '../tier/tier-configs.ts'
 import { copyAcls } from './copy-acls.ts'
 import { copySettings } from './copy-settings.ts'
 import { disownedAcl } from './link-rules.ts'
+import { copyJobs } from './linked-jobs.ts'
 import { moveMirrors, raiseEpochs } from './mirror-states.ts'
 import { addMirror, updateMirror } from './mirror-topics.ts'
 import { storeCuts, withoutCut } from './store-cuts.ts'
@@ -71,6 +72,8 @@ function decide(state: ControllerState, change: LinkChange, context: OperationCo
       return withLink(change.link, (link) => copyAcls(state, link, change.acls))
     case 'copy-settings':
       return withLink(change.link, (link) => copySettings(state, link, change.settings, context))
+    case 'copy-jobs':
+      return withLink(change.link, (link) => ok(copyJobs(link, change.jobs)))
     case 'add-incident':
       return withLink(change.link, ({ name }) => {
         const oldest = image.incidents

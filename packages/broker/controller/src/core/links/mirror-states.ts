@@ -16,6 +16,7 @@ import { ErrorCode } from '@gregor/protocol'
 import { reject } from '../outcome.ts'
 import type { ControllerState, OperationContext } from '../state.ts'
 import type { Consequences } from '../tier/tier-configs.ts'
+import { linkAfterMove } from './linked-jobs.ts'
 
 /**
  * A Java client ignores metadata whose leader epoch is lower than one that it has seen (KIP-320). A mirror's epoch
@@ -87,6 +88,7 @@ export function moveMirrors(
 ): Consequences {
   const epochs: MetadataRecord[] = []
   const states: MetadataRecord[] = []
+  const writable = new Set<string>()
   for (const { from, topicId, state, problem, promotionPoints, lostMs } of transitions) {
     const topic = image.topics.get(topicId)
     const before = image.mirrors.get(topicId)
@@ -107,14 +109,11 @@ export function moveMirrors(
     if (promotionPoints?.length !== topic.partitions.length) {
       return reject(ErrorCode.INVALID_REQUEST, `Topic ${topic.name} has gained partitions in the meantime`)
     }
+    writable.add(topic.name)
     for (const partition of topic.partitions)
       epochs.push(withEpoch(partition, partition.leaderEpoch + PROMOTION_EPOCHS))
   }
   // The records may span several log entries. This order ensures that no topic becomes writable before its epochs are
   // raised.
-  return ok([
-    ...epochs,
-    ...states,
-    ...(linkState ? [kinds.links.record(link.name, { ...link, state: linkState })] : [])
-  ])
+  return ok([...epochs, ...states, ...linkAfterMove(link, writable, linkState)])
 }

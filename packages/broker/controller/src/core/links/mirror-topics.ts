@@ -1,10 +1,12 @@
 import { err, LeaderEpoch, ok, PartitionEpoch, randomUuid, TopicId } from '@gregor/base'
 import { checkTopicConfigs, ConfigResourceType } from '@gregor/config'
 import {
+  copiedJobsOf,
   isCopiedConfig,
   isInternalTopic,
   isJobResource,
   isReadOnly,
+  jobsTopic,
   kinds,
   type Link,
   type LinkChange,
@@ -71,7 +73,8 @@ export function addMirror(
   }
   const problem = nameProblem(state, name, new Map())
   if (problem !== undefined) return err(problem)
-  if (isInternalTopic(name) || isJobResource(name))
+  const isCopiedState = copiedJobsOf(link).some(({ stateTopic }) => stateTopic === name) && name !== jobsTopic
+  if (isInternalTopic(name) || (isJobResource(name) && !isCopiedState))
     return reject(ErrorCode.INVALID_TOPIC_EXCEPTION, `Topic ${name} is internal`)
   if (image.topics.has(topicId) || image.leftovers.get(topicId) !== undefined) {
     const message = `The id of topic ${name} belongs to another topic of this cluster, or to a deleted topic that is still in the bucket`

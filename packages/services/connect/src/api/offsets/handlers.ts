@@ -30,6 +30,7 @@ async function change(
 ): Promise<HttpResponse> {
   const { node, caller } = request
   const connector = await connectorOf(request)
+  jobsOf(request.node).refuseCopy(connector.name)
   if (connector.target !== 'stopped') {
     throw new HttpError(
       400,

@@ -1,5 +1,11 @@
-import { type AssignedPartition, type GroupOffset, type KafkaOffset, TableError } from '../../kit/index.ts'
-import type { Database, TableName } from './database.ts'
+import {
+  type AssignedPartition,
+  DataLossError,
+  type GroupOffset,
+  type KafkaOffset,
+  TableError
+} from '../../kit/index.ts'
+import type { Cell, Database, TableName } from './database.ts'
 import { canUseOwnTable, openOwnTable } from './own-tables.ts'
 
 export const offsetsTable: TableName = { schema: undefined, table: 'gregor_connect_offsets' }
@@ -24,6 +30,10 @@ export const wouldBeDoubled = (rows: string): string =>
 /** Returns whether the user can read and write the offsets table, or can create the table if it does not exist. */
 export const canStoreOffsets = (database: Database): Promise<boolean> =>
   canUseOwnTable(database, offsetsTable, PERMISSIONS)
+
+/** The upper bits of an epoch have the second in which the cluster that claimed the row took over the topic, or 0. */
+const CLAIM_BITS = 31n
+const sideAt = (atMs = 0): bigint => BigInt(Math.floor(atMs / 1000))
 
 interface Claim {
   readonly topicId: string
@@ -138,9 +148,13 @@ export class StoredOffsets {
     const { rows } = await database.query(
       `SELECT topic_id, partition_id, epoch, next_offset, connector_id FROM ${offsetsTable.table} WHERE connector = ${text(name)}`
     )
-    await database.commit()
     const stored = new Map(rows.map((row) => [`${row[0]} ${row[1]}`, row]))
     const inGroup = new Map(committed.map((one) => [`${one.topic} ${one.partition}`, one]))
+    for (const place of partitions) {
+      const key = `${place.topicId} ${place.partition}`
+      stored.set(key, await this.#takeOver(place, stored.get(key)!, inGroup.get(`${place.topic} ${place.partition}`)))
+    }
+    await database.commit()
     return partitions.flatMap(({ topic, topicId, partition }) => {
       const [, , epoch, offset, storedId] = stored.get(`${topicId} ${partition}`)!
       this.#claims.set(`${topic} ${partition}`, { topicId, partition, epoch: epoch!, offset: offset ?? null })
@@ -150,6 +164,33 @@ export class StoredOffsets {
       const isCurrent = ofGroup === undefined ? storedId === id : ofGroup.isExternal !== true
       return offset === null || !isCurrent ? [] : [{ topic, partition, offset: Number(offset) }]
     })
+  }
+
+  /**
+   * After a failover, the old cluster may have written records that this one lacks, and new records have their offsets.
+   * So the first claim after a change of sides moves the row back, and the old cluster cannot claim it again.
+   */
+  async #takeOver(place: AssignedPartition, row: Cell[], ofGroup: GroupOffset | undefined): Promise<Cell[]> {
+    const database = this.#database
+    const { topic, topicId, partition, takeovers = [] } = place
+    const [side, claimedBy] = [sideAt(takeovers.at(-1)?.atMs), BigInt(row[2]!) >> CLAIM_BITS]
+    if (claimedBy === side) return row
+    const ofTopic = `connector = ${database.literal(this.#connector.name)} AND topic_id = ${database.literal(topicId)}`
+    if (claimedBy > side) {
+      await database.query('ROLLBACK')
+      throw new DataLossError(
+        `Another cluster has taken over topic ${topic}, and writes it to this database. Run \`gregor link reverse\` against this cluster. If the other cluster is gone for good, run: UPDATE ${offsetsTable.table} SET epoch = 0, next_offset = NULL WHERE ${ofTopic}`
+      )
+    }
+    const limit = Math.min(...takeovers.filter(({ atMs }) => sideAt(atMs) > claimedBy).map(({ offset }) => offset))
+    // A sink that read the mirror, and has run through the change of sides, has counted this cluster's records.
+    const isAhead = row[3] != null && Number(row[3]) > limit && (ofGroup?.offset ?? 0) <= limit
+    const [epoch, offset] = [String(side << CLAIM_BITS), isAhead ? String(limit) : row[3]!]
+    await database.query(
+      `UPDATE ${offsetsTable.table} SET epoch = ${epoch}${isAhead ? `, next_offset = ${limit}` : ''}
+       WHERE ${ofTopic} AND partition_id = ${partition}`
+    )
+    return row.with(2, epoch).with(3, offset)
   }
 
   /**

@@ -144,7 +144,7 @@ async function isWritten(target: Target, { path, checksums }: PlannedFile): Prom
     if (checksums.includes(checksumOf({ sizeBytes, crc32c: sum }))) return true
   }
   throw new Error(
-    `The file ${path} already exists with other content, and will not be overwritten. This happens if the topic was created again, the offsets were reset, another connector uses the same directory, or two topics differ only in case and the disk ignores case. Move the old files away, or configure another directory.`
+    `The file ${path} already exists with other content, and will not be overwritten. This happens if the topic was created again, the offsets were reset, a failover has lost records, another connector uses the same directory, or two topics differ only in case and the disk ignores case. Move the old files away, or configure another directory.`
   )
 }
 

@@ -1,6 +1,7 @@
 import { groupBy } from '@gregor/base'
 import { Consumer, type FetchPosition, logPlace, offsetsAt, partitionText, retry, without } from '@gregor/client'
 import { RecordError } from '@gregor/data'
+import type { Takeover } from '@gregor/metadata'
 import {
   type AssignedPartition,
   DataLossError,
@@ -161,7 +162,7 @@ export class SinkTask {
   ): Promise<KafkaOffset[]> {
     const { kafka, context, stored, status } = this.#parts
     const committed = await this.#commits.load(partitions)
-    const ofTarget = await writer.assign(partitions, committed)
+    const ofTarget = await writer.assign(await this.#withTakeovers(partitions), committed)
     const known = [...ofTarget, ...without(committed, ofTarget)]
     // `latest` applies only to topics that the connector sees for the first time at startup. Any other partition
     // without an offset was added or re-created later, so all of its records are new.
@@ -193,6 +194,18 @@ export class SinkTask {
     this.#commits.advance(starts)
     await this.#commits.commitOffsets()
     return starts
+  }
+
+  async #withTakeovers(partitions: readonly AssignedPartition[]): Promise<AssignedPartition[]> {
+    const ofTopics = new Map<string, Takeover[]>()
+    for (const topic of new Set(partitions.map((place) => place.topic)))
+      ofTopics.set(topic, (await this.#parts.kafka.call('connect.takeovers', { topic })) as Takeover[])
+    return partitions.map((place) => ({
+      ...place,
+      takeovers: ofTopics
+        .get(place.topic)!
+        .map(({ atMs, offsets }) => ({ atMs, offset: offsets[place.partition] ?? 0 }))
+    }))
   }
 
   async #process(raw: RawBatch, writer: SinkWriter, backlog: Backlog): Promise<void> {

@@ -11,7 +11,7 @@ import { CommitLoop } from './commit-loop.ts'
 import { RebuildNeeded } from './input-errors.ts'
 import { InputGuard } from './input-guard.ts'
 import { lastCheckpoint } from './last-checkpoint.ts'
-import { checkViewTopic, deletedOutput } from './output-checks.ts'
+import { checkStreamTopic, checkViewTopic, deletedOutput } from './output-checks.ts'
 import { recordsSelect } from './output-rows.ts'
 import { recordBytesMaxOf } from './record-size.ts'
 import { restore } from './restore.ts'
@@ -61,7 +61,7 @@ export async function serve(
   const checkOutput = async (): Promise<void> => {
     const deleted = await deletedOutput(context, [name])
     if (deleted !== undefined) throw deleted
-    if (config.kind === 'view') await checkViewTopic(context, name, config.output)
+    await (config.kind === 'view' ? checkViewTopic : checkStreamTopic)(context, name, config.output)
   }
   if (config.options.refreshMs !== undefined) return refreshRegularly(context, parts, { last, checkOutput, isDone })
   const database = await openDatabase('state')

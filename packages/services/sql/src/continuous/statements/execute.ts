@@ -74,7 +74,7 @@ const queryColumns: readonly (readonly [name: string, type: string, valueOf: (qu
   ['state_bytes', 'BIGINT', ({ details }) => details['stateBytes']],
   ['rejected', 'BIGINT', ({ details }) => details['badRecords'] ?? details['rejectedRecords']],
   // A job remembers its last error after it has recovered.
-  ['error', 'VARCHAR', ({ state, error }) => (state === 'running' ? null : error)],
+  ['error', 'VARCHAR', ({ state, error, details }) => (state === 'running' ? null : (details['paused'] ?? error))],
   ['warning', 'VARCHAR', (query) => [...query.upstream, ...queryNotes(query)].join('; ') || null]
 ]
 

@@ -26,6 +26,11 @@ export const sqlJobKind: JobKind = {
       stateDiskBytesMax: config.values['sql.state.disk.max.bytes']
     })
   },
+  topicsOf: async (_, { name, config }) => ({
+    inputs: inputTopicsOf(config as QueryConfig),
+    outputs: [name],
+    rejects: [rejectedTopicOf(name)]
+  }),
   stateSettings: (node, { name, config }) => stateSettings(node, name, config as QueryConfig),
   // A statement sets this up itself, but release 0.3.0 did not, and a tool may replace all configs of a topic.
   async maintain(node, { name, config }) {

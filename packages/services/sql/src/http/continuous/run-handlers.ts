@@ -1,5 +1,6 @@
 import { type Caller, HttpError, type HttpNode, permissions, topicConfigOf } from '@gregor/http'
-import { jobsOf } from '@gregor/jobs'
+import { jobsOf, stateTopicOf } from '@gregor/jobs'
+import { promotedAtOf } from '@gregor/metadata'
 import { registryOf } from '@gregor/registry'
 import type { RunCalls } from '../../continuous/calls.ts'
 import { currentFormat, SQL_JOB_KIND } from '../../continuous/query-config.ts'
@@ -22,6 +23,14 @@ export function runHandlers(node: HttpNode, caller: Caller): OutcomeHandlers {
     async 'sql.deleteRetentionMs'({ topic }) {
       caller.require(permissions.topic.describe, topic)
       return topicConfigOf(node, topic)['delete.retention.ms']
+    },
+    async 'sql.outputMove'({ name }) {
+      caller.require(permissions.topic.describe, name)
+      const { image } = node.metadata
+      const atMs = promotedAtOf(image, name)
+      if (atMs === undefined) return null
+      const job = await jobsOf(node).get(node.self, name)
+      return { atMs, hasState: job !== undefined && promotedAtOf(image, stateTopicOf(job)) === atMs }
     },
     'sql.timeLimits': async () => ({
       transactionMsMax: node.config.values['transaction.max.timeout.ms'],

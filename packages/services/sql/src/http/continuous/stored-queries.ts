@@ -49,7 +49,7 @@ export async function staleNotesOf(node: HttpNode, caller: Caller, topic: string
   )
   const statuses = await jobs.statuses(queries.filter(({ name }) => feeding.has(name)))
   const states = statuses.map(
-    ({ name, state, config }) => [name, { state, config: config as unknown as QueryConfig }] as const
+    ({ name, state, details, config }) => [name, { state, details, config: config as unknown as QueryConfig }] as const
   )
   return staleNotes(topic, new Map(states), new Set(own.map(({ name }) => name)))
 }
