@@ -104,13 +104,17 @@ test('a queue moves topic by topic and back, and no finished message runs again'
   expect(await work(east, 'jobs', '--until-idle 2s')).toEqual(['fail-2 2'])
 }, 120_000)
 
-test('a dead letter waits until its topic has changed sides too', async () => {
+test('a promotion names the workers at the source, and a dead letter waits until its topic has changed sides', async () => {
   await gregor(east, 'queue setup late --partitions 1')
   await gregor(west, `link reverse dr --source ${east.bootstrap}`)
   await until('the mirrors exist', async () => (await gregor(west, 'topics list')).includes('dlq.late'))
-  await gregor(west, 'link promote dr late')
+  const idle = work(east, 'late', '--until-idle 15s')
+  await until('the worker has joined', async () => /^late .*stable/im.test(await gregor(east, 'groups list')))
+  const { stdout, stderr } = await runOk(program, ['link', 'promote', 'dr', 'late', '-b', west.bootstrap])
+  expect(stdout + stderr).toContain('share groups still have workers at the source: late')
   await gregor(west, 'queue send late bad')
   expect(await work(west, 'late', '--count 1')).toEqual(['bad 1'])
   await gregor(west, 'link promote dr')
   await until('the dead letter is written', async () => (await gregor(west, 'queue dead late')).includes('late-0@0'))
-})
+  expect(await idle).toEqual([])
+}, 120_000)

@@ -9,7 +9,6 @@ export const differenceCodes: readonly string[] = [
   'config-not-copied',
   'dead-letters-not-copied',
   'group-config-not-copied',
-  'group-exists',
   'group-not-copied',
   'group-offsets-differ',
   'group-on-both-sides',

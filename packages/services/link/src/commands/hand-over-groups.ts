@@ -48,14 +48,29 @@ export async function tryHandOver(
 }
 
 /** Names the groups whose members still read the topics at the source. */
-export async function groupsAtSource(
-  { cluster }: Source,
-  link: Link,
-  topics: readonly string[]
-): Promise<LinkProblem[]> {
+export async function groupsAtSource(source: Source, link: Link, topics: readonly string[]): Promise<LinkProblem[]> {
   if (link.groups.length === 0) return []
+  const [consumers, workers] = await Promise.all([
+    readersOf(source, link, topics, ['consumer', 'streams']),
+    readersOf(source, link, topics, ['share'])
+  ])
+  const moveConsumers =
+    'Move these consumers to this cluster. Until a group joins or commits here, the link copies its further commits, unless the source accepts writes that this cluster lacks. A member that was killed is listed until its session has expired, and needs nothing.'
+  const stopWorkers =
+    'Stop these workers now. Each message that they finish after the promotion runs again in this cluster.'
+  const named = ({ names }: typeof workers, what: string, nextStep: string): LinkProblem[] =>
+    names.length === 0 ? [] : [problem('groups-at-source', `${what} at the source: ${listText(names, 100)}`, nextStep)]
+  const unsure = 'not all brokers of the source have said which groups still have members there'
+  return [
+    ...named(consumers, 'these groups still have members', moveConsumers),
+    ...named(workers, 'these share groups still have workers', stopWorkers),
+    ...(consumers.isComplete && workers.isComplete ? [] : [problem('groups-at-source', unsure, moveConsumers)])
+  ]
+}
+
+async function readersOf({ cluster }: Source, link: Link, topics: readonly string[], protocolTypes: readonly string[]) {
   const promoted = new Set(topics)
-  const found = await unlessFailed(readersAt(cluster, groupMatcher(link)))
+  const found = await unlessFailed(readersAt(cluster, groupMatcher(link), protocolTypes))
   const readers = [...(found?.readers ?? [])]
   const unknown = new Set(readers.filter(([, read]) => read === 'unknown').map(([group]) => group))
   const query = {
@@ -69,11 +84,5 @@ export async function groupsAtSource(
       read === 'unknown' ? (committed?.groups.has(group) ?? true) : topics.some((topic) => read.has(topic))
     )
     .map(([group]) => group)
-  const nextStep =
-    'Move these consumers to this cluster. Until a group joins or commits here, the link copies its further commits, unless the source accepts writes that this cluster lacks. A member that was killed is listed until its session has expired, and needs nothing.'
-  const isComplete = found?.missing.length === 0
-  return [
-    ...(names.length === 0 ? [] : [`these groups still have members at the source: ${listText(names.sort(), 100)}`]),
-    ...(isComplete ? [] : ['not all brokers of the source have said which groups still have members there'])
-  ].map((message) => problem('groups-at-source', message, nextStep))
+  return { names: names.sort(), isComplete: found?.missing.length === 0 }
 }

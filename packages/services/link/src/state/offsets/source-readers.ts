@@ -6,6 +6,7 @@ import {
   decodeConsumerProtocolSubscription
 } from '@gregor/protocol/messages/consumer-protocol-subscription'
 import { DescribeGroupsApi } from '@gregor/protocol/messages/describe-groups'
+import { ShareGroupDescribeApi } from '@gregor/protocol/messages/share-group-describe'
 import { StreamsGroupDescribeApi } from '@gregor/protocol/messages/streams-group-describe'
 import { listGroupsAt } from './read-offsets.ts'
 
@@ -14,16 +15,17 @@ export type ReadTopics = ReadonlySet<string> | 'unknown'
 
 type Reader = readonly [group: string, topics: ReadTopics]
 
-/** Returns the wanted groups that have members, other than share groups, and the errors of the brokers that failed. */
+/** Returns the wanted groups of the given protocol types that have members, and the errors of the brokers that failed. */
 export async function readersAt(
   cluster: Cluster,
-  isGroupWanted: (group: string) => boolean
+  isGroupWanted: (group: string) => boolean,
+  protocolTypes: readonly string[] = ['consumer', 'streams']
 ): Promise<{ readonly readers: ReadonlyMap<string, ReadTopics>; readonly missing: readonly string[] }> {
   const { found, missing } = await atBrokers(cluster, async (id) => {
     const broker = await cluster.broker(id)
     const listed = (await listGroupsAt(broker)).filter(
       ({ groupId, groupState, protocolType }) =>
-        groupState !== 'Empty' && ['consumer', 'streams'].includes(protocolType) && isGroupWanted(groupId)
+        groupState !== 'Empty' && protocolTypes.includes(protocolType) && isGroupWanted(groupId)
     )
     const readers: Reader[] = []
     for (const [type, describe] of Object.entries(describers)) {
@@ -54,6 +56,10 @@ const describers: Record<string, (broker: Connection, groupIds: string[]) => Pro
         ...targetAssignment.topicPartitions.map(({ topicName }) => topicName)
       ])
     )
+  },
+  async share(broker, groupIds) {
+    const { groups } = await broker.request(ShareGroupDescribeApi, { groupIds, includeAuthorizedOperations: false })
+    return readersAmong(groups, ({ members }) => members.flatMap(({ subscribedTopicNames }) => subscribedTopicNames))
   },
   async streams(broker, groupIds) {
     const { groups } = await broker.request(StreamsGroupDescribeApi, { groupIds, includeAuthorizedOperations: false })

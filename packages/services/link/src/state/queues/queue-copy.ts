@@ -101,7 +101,7 @@ export class QueueCopy {
       .filter(({ group }) => this.#refused.has(group))
       .flatMap(({ group, offsets }) => offsets.map(({ topic }) => ({ group, topic })))
     const clashes = perTopic(refused, (groups, topic) => ({
-      code: 'group-exists',
+      code: 'group-not-copied',
       message: `The state of these share groups in ${topic} is not copied, because this cluster has groups of another type with the same ids: ${groups}.`,
       nextStep: 'Delete those groups in this cluster with `gregor groups delete`.'
     }))
