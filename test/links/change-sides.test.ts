@@ -161,7 +161,7 @@ test('reverse removes the fence, and copies what was written after the promotion
   await expect(write(east, 'orders', 'refused')).rejects.toMatchObject({ type: 'POLICY_VIOLATION' })
 })
 
-test('a failover reports lost records and a partially copied transaction, and reverse saves the lost records', async () => {
+test('a failover undoes a partially copied transaction, and reverse saves the lost records', async () => {
   const producer = kafkaClient(west.bootstrap).producer({
     transactionalId: 'checkout',
     maxInFlightRequests: 1,
@@ -188,9 +188,14 @@ test('a failover reports lost records and a partially copied transaction, and re
     code: 1,
     stderr: expect.stringMatching(/source still answers.*gregor link promote dr.*--yes/s)
   })
+  expect((await gregor(east, 'link failover dr --dry-run --allow-torn')).stdout).toMatch(/aborted in orders-0, but COMMITTED in payments-0/)
+  const removed = [{ topic: 'payments', partition: 0, offset: 1, records: 1, savedIn: 'payments.diverged' }]
+  expect(await link(east, 'failover', { dryRun: true })).toMatchObject({ removed, unproven: [] })
+  expect(await read(east, 'payments')).toEqual(['paid'])
   const { stdout } = await gregor(east, 'link failover dr --yes')
   expect(stdout).toMatch(/Recovery point: [\d.]+ m?s\. /)
-  expect(stdout).toMatch(/aborted in orders-0, but COMMITTED in payments-0/)
+  expect(stdout).toMatch(/payments +1 +payments\.diverged.*aborted in orders-0, payments-0\n/s)
+  expect([await read(east, 'payments'), await read(east, 'payments.diverged')]).toEqual([[], ['paid']])
   await write(east, 'orders', 'd')
 
   await expect(link(east, 'reverse')).rejects.toThrow(/409.*was the last to take over these topics/)

@@ -158,6 +158,7 @@ export interface LogState {
   compactedBefore: Offset
   /** Compaction keeps the tombstones and markers at or above the returned offset. */
   purgeLimit: (() => number) | undefined
+  compactionLimit: ((highWatermark: number, stableOffset: number) => number) | undefined
   /** The content of the manifest file. Undefined if there is no file, and empty if the content is unknown. */
   savedManifest: string | undefined
   /** True if the last append copied records from the leader. */

@@ -280,6 +280,10 @@ export class FilePartitionLog implements PartitionLog, ScrubbedLog {
     this.#state.purgeLimit = limit
   }
 
+  limitCompaction(limit: NonNullable<LogState['compactionLimit']>): void {
+    this.#state.compactionLimit = limit
+  }
+
   get #mayBeCompacted(): boolean {
     return this.#compaction !== undefined || isCompacted(this.#state.config)
   }

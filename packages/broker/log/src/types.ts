@@ -222,6 +222,8 @@ export interface PartitionLog {
   notePurged(offset: Offset): Promise<void>
   /** Each compaction pass calls `limit`, and purges nothing at or above the returned offset. */
   limitPurges(limit: () => number): void
+  /** Compaction treats the records at or above the returned offset as not yet stable. */
+  limitCompaction(limit: (highWatermark: number, stableOffset: number) => number): void
 
   /**
    * Appends batches exactly as the leader stamped them. They must start at logEndOffset. Batches that are entirely

@@ -45,6 +45,8 @@ export interface MirrorLog extends LedLog {
   cut(offset: Offset, aborted?: readonly AbortedStart[]): Promise<void>
   /** Removes all records from all replicas, so that they can be copied again. Consumers keep their positions. */
   clear(): Promise<void>
+  /** Whether compaction may have dropped a record in favor of one at or beyond `offset`. */
+  isCompactedPast(offset: Offset): boolean
   producers(): readonly ActiveProducer[]
 }
 

@@ -31,6 +31,7 @@ import { isolationOf, lostAmong } from './isr/lost-followers.ts'
 import { StepDown } from './isr/step-down.ts'
 import { type FreshCopy, purgeLimitOf } from './leader/purges.ts'
 import type { TopicMeters } from './metrics/replication-metrics.ts'
+import { compactionLimit, cutLimitOf } from './mirror/compaction-limit.ts'
 import { writeRefusal } from './mirror/read-only.ts'
 import type { AppendEntry, AppendRequest, Isolation, LeadershipEvent } from './types.ts'
 
@@ -391,6 +392,7 @@ export class Partition {
     this.isNew = false
     log.setConfig(this.settings)
     log.limitPurges(() => purgeLimitOf(this))
+    log.limitCompaction(compactionLimit(() => cutLimitOf(this.#ports.context.image, log)))
     log.onProgress((_, progress) => this.#logProgressed(log, progress))
   }
 

@@ -12,6 +12,7 @@ import { Forwarder } from './forward/forwarder.ts'
 import type { LinkContext, LinkPart, RecordCopier, StateCopier } from './parts.ts'
 import type { LinkPorts } from './ports.ts'
 import { RecordCopiers } from './records/record-copier.ts'
+import type { Removed, Saved } from './records/repairs.ts'
 import { type PartitionReport, unlessSilent } from './reports.ts'
 import type { SourceCallContext } from './served/source-call.ts'
 import { sourceCalls } from './served/table.ts'
@@ -57,6 +58,16 @@ export class Links {
     run: (_, { link }) => checkSource(this.#context, link)
   })
 
+  readonly #saveRemoved = nodeCall({
+    ...common,
+    name: 'links.save-removed',
+    // The leader continues after a timeout, and the next call waits for the same work.
+    timeoutMs: 10_000,
+    input: s.object({ broker: s.integer(), link: s.string(), removed: s.opaque<Removed>() }),
+    result: s.opaque<Saved>(),
+    run: (_, { link, removed }) => this.#records.saveRemoved(link, removed)
+  })
+
   readonly #command = nodeCall({
     ...common,
     name: 'links.command',
@@ -82,11 +93,19 @@ export class Links {
     this.#commands = new Commands({
       ...this.#context,
       state: this.#state,
+      saveRemovedOn: (broker, link, removed) => ports.call(this.#saveRemoved, { broker, link, removed }),
       checkSourceOn: (broker, link) => ports.call(this.#checkSource, { broker, link })
     })
     this.#parts = [this.#commands, this.#records, this.#state, this.#forwarder]
     this.#onStop = onStop
-    this.calls = [this.#report, this.#offsetsAge, this.#checkSource, this.#command, ...sourceCalls(this.#context)]
+    this.calls = [
+      this.#report,
+      this.#offsetsAge,
+      this.#checkSource,
+      this.#saveRemoved,
+      this.#command,
+      ...sourceCalls(this.#context)
+    ]
   }
 
   apply(delta: MetadataDelta): void {

@@ -1,6 +1,7 @@
 import type { ClientContext, FetchPosition } from '@gregor/client'
 import type { LinkProblem, MetadataDelta } from '@gregor/metadata'
 import type { LinkPorts } from './ports.ts'
+import type { Removed, Saved } from './records/repairs.ts'
 import type { PartitionReport, SyncReport } from './reports.ts'
 import type { StateComparison } from './verify/compare-state.ts'
 
@@ -24,6 +25,8 @@ export interface LinkPart {
 /** Copies the records of the mirror partitions that this broker leads. */
 export interface RecordCopier extends LinkPart {
   report(link: string): readonly PartitionReport[]
+  /** Writes the records that a failover removes to the `.diverged` topic. */
+  saveRemoved(link: string, removed: Removed): Promise<Saved>
 }
 
 /** Copies topics, configs, ACLs, schemas and group offsets. It is idle unless this broker manages links. */

@@ -74,7 +74,8 @@ export function addLink(program: Command): void {
     )
     .action(linkAction(async () => (await sides()).promote))
   byTopic('failover', 'make mirrors writable when the source is unavailable; records that were not yet copied are lost')
-    .option('--yes', 'do not ask, even if the source still answers')
+    .option('--yes', 'do not ask if the source still answers, or if more than a minute of records is removed')
+    .option('--allow-torn', 'remove no records, and list the transactions that are torn as a result')
     .action(
       linkAction(async () => {
         const [{ failover }, { confirm }] = await Promise.all([sides(), import('../io/confirm.ts')])

@@ -79,7 +79,10 @@ export function planLog(
 function stableOffset(state: LogState): Offset {
   const unstable = state.producers.firstUnstableOffset(state.highWatermark)
   const closing = state.closing[0]?.segment.baseOffset ?? Infinity
-  return Offset(Math.min(state.highWatermark, state.syncedOffset, closing, unstable < 0 ? Infinity : unstable))
+  const stable = Math.min(state.highWatermark, state.syncedOffset, closing, unstable < 0 ? Infinity : unstable)
+  // A mirror's log is compacted only once its replica is running, because a failover may still truncate it.
+  const unlimited = state.mirrorHistory?.isCopying === true ? 0 : stable
+  return Offset(state.compactionLimit?.(state.highWatermark, stable) ?? unlimited)
 }
 
 /**

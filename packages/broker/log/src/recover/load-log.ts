@@ -272,6 +272,7 @@ async function assemble(
     purges: 0,
     compactedBefore: START,
     purgeLimit: undefined,
+    compactionLimit: undefined,
     savedManifest: undefined,
     generation: 0,
     swaps: 0,

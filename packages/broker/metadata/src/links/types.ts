@@ -104,6 +104,15 @@ export interface LinkDifference extends LinkProblem {
   readonly topic?: string | undefined
 }
 
+export interface RemovedRecords {
+  /** The removed offsets are not used again, so a consumer that has read them skips no later record. */
+  readonly endOffset: number
+  /** For a tiered topic, the transactions that began before the removed records and lose their commit markers. */
+  readonly undone?:
+    | readonly { readonly producerId: number; readonly producerEpoch: number; readonly firstOffset: number }[]
+    | undefined
+}
+
 /** The position at which a partition stopped being a mirror. */
 export interface PromotionPoint {
   readonly offset: number
@@ -114,6 +123,8 @@ export interface PromotionPoint {
   readonly sourceEpoch: number
   /** The end offset of the last copied batch. Set if the source has an offset gap between that batch and `offset`. */
   readonly gapOffset?: number | undefined
+  /** Set if a failover removes the copied records from `offset` on, so that no transaction is torn. */
+  readonly removed?: RemovedRecords | undefined
 }
 
 /** A topic that a link copies, or has copied. */
@@ -154,6 +165,8 @@ export interface Mirror {
   readonly promotionPoints?: readonly PromotionPoint[] | undefined
   /** How far the mirror was behind its source at the time of a failover, if that was known. */
   readonly lostMs?: number | undefined
+  /** While a failover is closing the mirror, whether it keeps all records even if that tears transactions. */
+  readonly allowsTorn?: boolean | undefined
 }
 
 /** An event in which records were lost or removed. It is stored, so that it is still reported after a restart. */
@@ -191,7 +204,10 @@ export interface NewMirror extends Pick<
   readonly adoptsTopic?: boolean | undefined
 }
 
-export interface MirrorTransition extends Pick<Mirror, 'topicId' | 'state' | 'problem' | 'promotionPoints' | 'lostMs'> {
+export interface MirrorTransition extends Pick<
+  Mirror,
+  'topicId' | 'state' | 'problem' | 'promotionPoints' | 'lostMs' | 'allowsTorn'
+> {
   /** The whole change is rejected if the mirror is in any other state. */
   readonly from: readonly MirrorState[]
 }

@@ -1,12 +1,11 @@
 import { err, LeaderEpoch, NO_EPOCH, type Offset, ok, type Result } from '@gregor/base'
-import type { ActiveProducer, AppendRefusal, EpochEnd, LogConfig, MirrorHistory, PartitionLog } from '@gregor/log'
+import type { ActiveProducer, AppendRefusal, EpochEnd, LogConfig, MirrorHistory } from '@gregor/log'
 import { ErrorCode } from '@gregor/protocol'
 import type { ReplicationContext } from '../context.ts'
 import type { HostedPartitions, Led } from '../hosted-partitions.ts'
-import { restartAt } from '../lifecycle/restored-logs.ts'
 import type { AbortedStart, MirrorLog, MirrorLogs } from '../mirror-types.ts'
 import { ledLogOf } from '../requests/led-log.ts'
-import { newLogs, startTerm } from './prepare-leader.ts'
+import { newLogs, removeFrom, startTerm } from './prepare-leader.ts'
 import { rewriteAsLeader } from './rewrite.ts'
 
 export const mirrorLogsOf =
@@ -116,6 +115,10 @@ class LedMirror {
     return this.#restartAt(this.#led.log.logStartOffset)
   }
 
+  isCompactedPast(offset: Offset): boolean {
+    return this.#led.log.isCompactedPast(offset)
+  }
+
   producers(): readonly ActiveProducer[] {
     return this.#led.log.activeProducers()
   }
@@ -148,15 +151,4 @@ class LedMirror {
     const message = partition.explainMinIsr()
     return message === undefined ? undefined : { code: ErrorCode.NOT_ENOUGH_REPLICAS, message }
   }
-}
-
-function removeFrom(log: PartitionLog, offset: Offset): Promise<void> {
-  const { logStartOffset: startOffset, localStartOffset, mirror } = log
-  if (offset <= startOffset) return log.resetTo(offset)
-  if (offset >= localStartOffset) return log.truncateTo(offset)
-  // The remaining records exist only in tiered storage.
-  const epochs = mirror.epochs
-    .filter((one) => one.startOffset < offset)
-    .map((one) => [one.epoch, one.startOffset] as const)
-  return restartAt(log, { startOffset, endOffset: offset, epochs })()
 }

@@ -1,4 +1,4 @@
-import { type LeaderEpoch, Offset } from '@gregor/base'
+import { type LeaderEpoch, Offset, ProducerId } from '@gregor/base'
 import type { MirrorHistory, PartitionLog } from '@gregor/log'
 import { isReadOnly, type PromotionPoint } from '@gregor/metadata'
 import {
@@ -9,6 +9,7 @@ import {
   setLeaderEpoch
 } from '@gregor/protocol'
 import type { ReplicationContext } from '../context.ts'
+import { restartAt } from '../lifecycle/restored-logs.ts'
 import type { Partition } from '../partition.ts'
 import { truncateWithEpochs } from './share-history.ts'
 import { lastTermEpoch, withNewTerm } from './terms.ts'
@@ -69,7 +70,7 @@ function fillerBatches(
 }
 
 /**
- * Extends the log to the promotion point, and aborts the transactions that were open in the source. The history stores
+ * Truncates or extends the log to the promotion point, and aborts the transactions that were open in the source. The history stores
  * the offset after these batches. A later leader whose log ends before that offset appends the missing batches again.
  */
 async function completePromotion(
@@ -78,11 +79,27 @@ async function completePromotion(
   point: PromotionPoint & { readonly isFailover: boolean },
   leaderEpoch: LeaderEpoch
 ): Promise<void> {
+  const { removed } = point
+  // A longer log has records that were written after the failover, and that this replica has taken from the bucket.
+  const isUncut = removed !== undefined && log.mirror.history.isCopying && log.logEndOffset <= removed.endOffset
+  if (isUncut && log.logEndOffset > point.offset) await removeFrom(log, Offset(point.offset))
   const history = withNewTerm(log.mirror, log, leaderEpoch)
   await truncateWithEpochs(log, log.logEndOffset)
-  const batches = fillerBatches(log, point, leaderEpoch)
-  let offset = Offset(Math.max(log.logEndOffset, point.offset))
-  const open = log.activeProducers().filter(({ currentTransactionStartOffset }) => currentTransactionStartOffset >= 0)
+  const end = removed === undefined ? point : { ...point, offset: removed.endOffset, gapOffset: undefined }
+  const batches = fillerBatches(log, end, leaderEpoch)
+  let offset = Offset(Math.max(log.logEndOffset, end.offset))
+  const undone = (isUncut ? (removed.undone ?? []) : []).map(({ producerId, producerEpoch, firstOffset }) => ({
+    marker: { producerId: ProducerId(producerId), producerEpoch, coordinatorEpoch: 0 },
+    cut: { producerId: ProducerId(producerId), firstOffset: Offset(firstOffset), cutOffset: Offset(point.offset) }
+  }))
+  const producers = log.activeProducers()
+  const open = [
+    ...producers.filter(({ currentTransactionStartOffset }) => currentTransactionStartOffset >= 0),
+    // A log that was truncated into the bucket has no producer state.
+    ...undone
+      .map(({ marker }) => marker)
+      .filter((one) => !producers.some((other) => other.producerId === one.producerId))
+  ]
   for (const producer of open) {
     const marker = buildEndTransactionBatch({ ...producer, type: ControlRecordType.ABORT, timestamp: clock.wallMs() })
     setBaseOffset(marker, 0, offset)
@@ -104,6 +121,10 @@ async function completePromotion(
     ...history,
     isCopying: false,
     cut: undefined,
+    cutTransactions:
+      undone.length === 0
+        ? history.cutTransactions
+        : [...(history.cutTransactions ?? []), ...undone.map(({ cut }) => cut)],
     promotions: [...history.promotions, promotion]
   })
   log.mirror.appendFinal(Buffer.concat(batches))
@@ -113,4 +134,15 @@ async function completePromotion(
     { partition: `${topic}-${partition}`, producerIds: open.slice(0, 10).map(({ producerId }) => producerId) },
     'Aborted the transactions that were open when the mirror became writable'
   )
+}
+
+export function removeFrom(log: PartitionLog, offset: Offset): Promise<void> {
+  const { logStartOffset: startOffset, localStartOffset, mirror } = log
+  if (offset <= startOffset) return log.resetTo(offset)
+  if (offset >= localStartOffset) return log.truncateTo(offset)
+  // The remaining records exist only in tiered storage.
+  const epochs = mirror.epochs
+    .filter((one) => one.startOffset < offset)
+    .map((one) => [one.epoch, one.startOffset] as const)
+  return restartAt(log, { startOffset, endOffset: offset, epochs })()
 }

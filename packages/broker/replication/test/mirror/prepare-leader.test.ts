@@ -1,5 +1,13 @@
 import { BrokerId, Offset } from '@gregor/base'
-import { BATCH, buildEndTransactionBatch, computeCrc, ControlRecordType, ErrorCode } from '@gregor/protocol'
+import {
+  BATCH,
+  buildEndTransactionBatch,
+  computeCrc,
+  ControlRecordType,
+  ErrorCode,
+  setBaseOffset,
+  setLeaderEpoch
+} from '@gregor/protocol'
 import { expect, test } from '@jest/globals'
 import {
   AMBIGUOUS_END,
@@ -166,3 +174,54 @@ test('a mirror copies producer ids beyond 2^53 unchanged, but rejects their tran
   expect(await batchesFrom(cluster.log(2), Offset(1))).toEqual([`1 ${batchOf(1, false).toString('base64')}`])
   expect(mirrorLogOf(cluster).append(batchOf(2, true))).toMatchObject({ error: { code: ErrorCode.INVALID_RECORD } })
 })
+
+test.each([
+  'no crash',
+  'a crash before the leader sees it',
+  'a crash before the followers have the markers',
+  'a follower that is down'
+])(
+  'a failover removes the records beyond its cut from every replica, and does not reuse their offsets, with %s',
+  async (fault) => {
+    const cluster = await startMirror()
+    const commit = buildEndTransactionBatch({
+      ...producer(5),
+      type: ControlRecordType.COMMIT,
+      coordinatorEpoch: 0,
+      timestamp: 0
+    })
+    setBaseOffset(commit, 0, 2)
+    setLeaderEpoch(commit, 0, 3)
+    await copy(
+      cluster,
+      sourceBatch(0, 3, 'kept'),
+      sourceBatch(1, 3, 'half', producer(5, true)),
+      commit,
+      sourceBatch(3, 3, 'x y')
+    )
+    if (fault.includes('is down')) await cluster.kill(3)
+    if (fault.includes('the followers')) {
+      for (const direction of ['2>1', '3>1']) cluster.cut.add(direction)
+      for (const link of cluster.liveLinks()) link.end('broken')
+    }
+    moveMirror(cluster, 'failed-over', {
+      addedEpochs: 1000,
+      point: { offset: 2, sourceEpoch: 3, removed: { endOffset: 5 } }
+    })
+    if (!fault.includes('sees it')) await cluster.settle()
+    if (fault.includes('a crash')) await cluster.kill(1)
+    if (fault !== 'no crash') await cluster.boot(fault.includes('is down') ? 3 : 1)
+    const own = cluster.append(cluster.image.leader, ['own'])
+    await cluster.settle()
+    expect(own.outcome?.baseOffset).toBe(6)
+    const read = cluster.fetch(cluster.image.leader, 0, { readCommitted: true })
+    await cluster.settle()
+    expect(read.outcome).toMatchObject({
+      lastStableOffset: 7,
+      aborted: [{ producerId: 5, firstOffset: 1, lastOffset: 5 }]
+    })
+    expect(valuesIn(read.outcome!.records).filter((value) => /^[34]:/.test(value))).toEqual([])
+    const [first, ...others] = await Promise.all([1, 2, 3].map((id) => batchesFrom(cluster.log(id), Offset(0))))
+    expect(others).toEqual([first, first])
+  }
+)

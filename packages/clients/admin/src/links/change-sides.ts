@@ -45,7 +45,12 @@ export const failOverLink = nodeOperation({
   input: s.object({
     ...changeFields,
     ...selectionFields,
-    confirmed: s.optional(s.boolean('Fail over even if the source still answers.'))
+    confirmed: s.optional(
+      s.boolean(
+        'Fail over even if the source still answers, or if the consistent cut removes more than a minute of records.'
+      )
+    ),
+    allowTorn: s.optional(s.boolean('Remove no records, and list the transactions that are torn as a result.'))
   }),
   result: s.object({
     ...resultFields,
@@ -55,14 +60,36 @@ export const failOverLink = nodeOperation({
     completeUntilMs: s.nullable(
       s.number('Every record that the source had replicated by this time has been copied to this cluster.')
     ),
+    cut: s.oneOf(
+      ['exact', 'inferred', 'none'],
+      'Where the consistent cut comes from: the source, or the transaction markers in the logs. With `none`, no records are removed.'
+    ),
+    removed: s.array(
+      s.object({
+        ...s.partitionFields,
+        offset: s.integer('The offset at which the log is truncated.'),
+        records: s.integer(
+          'The records that a read_committed consumer could read before. In a dry run, an upper bound.'
+        ),
+        savedIn: s.string('The topic that receives these records.')
+      }),
+      'The partitions that have records beyond the cut.'
+    ),
     transactions: s.array(
       s.object({
         producerId: s.string(),
         producerEpoch: s.integer(),
         abortedIn: s.array(s.string()),
-        committedIn: s.array(s.string(), 'The partitions to which the commit marker has been copied.')
+        committedIn: s.array(
+          s.string(),
+          'The partitions that keep a commit marker. If there are any, the transaction is torn.'
+        )
       }),
-      'The open transactions, which are aborted.'
+      'The transactions that are open at the cut, which are aborted.'
+    ),
+    unproven: s.array(
+      s.object({ ...s.partitionFields, offset: s.integer() }),
+      'The transactions that end at or after these offsets may be committed there, but not in all other partitions.'
     )
   })
 })

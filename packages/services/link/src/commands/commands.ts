@@ -8,7 +8,7 @@ import { alter } from './alter.ts'
 import { type CommandContext, interrupted, problem, RefusedError, requireLink } from './context.ts'
 import { create } from './create.ts'
 import { releaseOrphans } from './deleted-topics.ts'
-import { failingOver, failover, finish } from './failover.ts'
+import { failingOver, failover, resumeFailover } from './failover.ts'
 import { fencedInVain, removeFence } from './fence.ts'
 import { acknowledge, deleteLink, pauseLink, resumeLink } from './manage.ts'
 import { namedMirrors, selectReadOnly } from './mirrors.ts'
@@ -123,7 +123,7 @@ export class Commands implements LinkPart {
     await rollBack(context, name)
     const mirrors = failingOver(context, name)
     if (mirrors.length > 0)
-      await finish(context, name, mirrors, mirrors.length === selectReadOnly(context, name, {}).length)
+      await resumeFailover(context, name, mirrors, mirrors.length === selectReadOnly(context, name, {}).length)
   }
 
   #staleFences(link: Link): string[] {

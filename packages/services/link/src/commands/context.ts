@@ -4,6 +4,7 @@ import { listText } from '@gregor/base/format'
 import { KafkaError } from '@gregor/client'
 import type { Link, LinkProblem } from '@gregor/metadata'
 import type { LinkContext, StateCopier } from '../parts.ts'
+import type { Removed, Saved } from '../records/repairs.ts'
 import { openSource, type Source, type SourceSettings, sourceProblem } from '../source.ts'
 
 export type SourceCheck =
@@ -14,6 +15,8 @@ export interface CommandContext extends LinkContext {
   readonly state: Pick<StateCopier, 'report' | 'copyNow' | 'refresh' | 'compare' | 'handOverGroups'>
   /** Runs `checkSource` on a broker. Rejects with a KafkaError if the broker does not respond. */
   readonly checkSourceOn: (broker: BrokerId, link: SourceSettings) => Promise<SourceCheck>
+  /** Makes a partition's leader save the records that a failover removes. */
+  readonly saveRemovedOn: (broker: BrokerId, link: string, removed: Removed) => Promise<Saved>
   /** Aborted when the broker shuts down. */
   readonly stopping: AbortSignal
 }

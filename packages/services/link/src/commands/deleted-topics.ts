@@ -62,6 +62,7 @@ export async function releaseOrphans(
     await move(context, command.name, orphans, ({ problem }) => ({
       from: ['stopped'],
       state: 'closing',
+      allowsTorn: true,
       problem,
       lostMs: 0
     }))

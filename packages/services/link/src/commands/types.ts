@@ -28,7 +28,6 @@ export type ChangeResult = LinkResults['delete']
 export type LinkSettings = Omit<LinkCommand<'create'>, 'kind' | 'bootstrap'> & Pick<LinkCommand<'reverse'>, 'bootstrap'>
 export type TopicSelection = Pick<LinkCommand<'pause'>, 'topics' | 'excludedTopics'>
 export type PartitionEnd = LinkResults['promote']['partitions'][number]
-export type AbortedTransaction = LinkResults['failover']['transactions'][number]
 export type Divergence = LinkResults['reverse']['diverged'][number]
 export type MirrorStatus = admin.LinkStatus['mirrors'][number]
 export type StatusProblem = admin.LinkStatus['problems'][number]

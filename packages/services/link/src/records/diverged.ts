@@ -23,6 +23,11 @@ import { readOwnLog } from './own-log.ts'
 interface Range {
   readonly from: number
   readonly to: number
+  /**
+   * If set, only what a truncation at this offset takes from a `read_committed` consumer is saved: the later records
+   * outside transactions, and all records of the transactions that are committed by a later marker.
+   */
+  readonly cutOffset?: number
   /** Selects batches within the range. By default, all are saved. */
   readonly includes?: (batch: BatchHeader) => boolean
 }
@@ -64,7 +69,7 @@ export async function saveDiverged(
   if (isJobResource(mirror.topic)) return 0
   const { local } = context.ports
   const batches = () => ownBatches(context, mirror, range, isCurrent)
-  const abortedBatches = await findAbortedBatches(batches())
+  const skippedBatches = await findSkippedBatches(batches(), range.cutOffset)
   const topic = divergedTopicOf(mirror.topic)
   const producer = new Producer(local, { signal: local.stopping })
   const partitionHeader = { key: 'gregor.partition', value: Buffer.from(String(mirror.partition)) }
@@ -90,8 +95,8 @@ export async function saveDiverged(
     await producer.flush()
   }
   for await (const [batch, bytes] of batches()) {
-    if (isControl(batch.attributes) || abortedBatches.has(batch.baseOffset) || range.includes?.(batch) === false)
-      continue
+    if (isControl(batch.attributes) || skippedBatches.has(batch.baseOffset) || range.includes?.(batch) === false) continue
+    if (!isTransactional(batch.attributes) && batch.lastOffset < (range.cutOffset ?? 0)) continue
     const records = recordsIn(batch, bytes, SMALL_BYTES)
     await (records === undefined ? context.largeSaves.run(() => saveLarge(batch, bytes)) : save(records))
   }
@@ -110,24 +115,29 @@ function recordsIn(batch: BatchHeader, bytes: Buffer, bytesMax: number): Iterabl
 }
 
 /**
- * Returns the base offsets of the aborted batches. The log's index of aborted transactions cannot be read beyond an
+ * Returns the base offsets of the transactional batches that are not saved. The log's index of aborted transactions cannot be read beyond an
  * open transaction.
  */
-async function findAbortedBatches(batches: AsyncIterable<[BatchHeader, Buffer]>): Promise<Set<number>> {
+async function findSkippedBatches(
+  batches: AsyncIterable<[BatchHeader, Buffer]>,
+  cutOffset?: number
+): Promise<Set<number>> {
   const open = new Map<number, number[]>()
-  const aborted = new Set<number>()
+  const skipped = new Set<number>()
   for await (const [batch, bytes] of batches) {
     if (!isTransactional(batch.attributes)) continue
     const offsets = open.get(batch.producerId) ?? []
     if (isControl(batch.attributes)) {
-      if (isAbortMarker(bytes, batch.position)) for (const offset of offsets) aborted.add(offset)
+      if (batch.baseOffset < (cutOffset ?? 0) || isAbortMarker(bytes, batch.position))
+        for (const offset of offsets) skipped.add(offset)
       open.delete(batch.producerId)
     } else {
       offsets.push(batch.baseOffset)
       open.set(batch.producerId, offsets)
     }
   }
-  return aborted
+  if (cutOffset !== undefined) for (const offset of [...open.values()].flat()) skipped.add(offset)
+  return skipped
 }
 
 async function* ownBatches(

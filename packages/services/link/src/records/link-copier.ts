@@ -1,5 +1,5 @@
 import { asError, ByteRate, groupBy, NO_LIMIT, Semaphore, type TopicId, ZERO_TOPIC_ID } from '@gregor/base'
-import { Alarm } from '@gregor/client'
+import { Alarm, KafkaError } from '@gregor/client'
 import type { Link, Mirror, TopicImage } from '@gregor/metadata'
 import { ErrorCode } from '@gregor/protocol'
 import type { MetadataResponseTopic } from '@gregor/protocol/messages/metadata'
@@ -14,6 +14,7 @@ import { LinkMeters } from './link-meters.ts'
 import { MirrorPartition } from './mirror-partition.ts'
 import { localFailure, noSourceLeader, notWritable } from './problems.ts'
 import { storeRecoveryPoints } from './recovery-point-writer.ts'
+import { type Removed, type Saved, saveRemoved } from './repairs.ts'
 import { SourceBroker } from './source-broker.ts'
 
 const TICK_MS = 50
@@ -87,6 +88,12 @@ export class LinkCopier {
         partition.restart()
       } else known.update(mirror, image.leaderEpoch)
     }
+  }
+
+  async saveRemoved(removed: Removed): Promise<Saved> {
+    const partition = this.#topics.get(removed.topicId)?.get(removed.partition)
+    if (partition === undefined) throw new KafkaError('this broker does not lead the partition')
+    return saveRemoved(this.#context, partition, removed)
   }
 
   removeTopic(topicId: TopicId): void {

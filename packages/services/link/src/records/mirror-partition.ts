@@ -80,6 +80,8 @@ export class MirrorPartition implements LogWatcher {
   slot: number | undefined
   /** The records that have been saved to the `.diverged` topic but not yet truncated from the log. */
   saved: { readonly range: string; readonly count: number } | undefined
+  /** The same for the records that a failover removes. */
+  removing: { readonly key: string; readonly count: Promise<number> } | undefined
   /** Open transactions whose markers compaction may have removed at the source. They are aborted at the next gap. */
   unended: readonly ActiveProducer[] = []
   readonly #context: CopyContext

@@ -1,9 +1,11 @@
 import { TopicId } from '@gregor/base'
+import { KafkaError } from '@gregor/client'
 import { isReadOnly, kinds, type MetadataDelta, mirrorsOf } from '@gregor/metadata'
 import type { LinkContext, RecordCopier } from '../parts.ts'
 import type { PartitionReport } from '../reports.ts'
 import { FetchMemory } from './fetch-memory.ts'
 import { LinkCopier } from './link-copier.ts'
+import type { Removed, Saved } from './repairs.ts'
 
 /** Keeps one `LinkCopier` for each link in the metadata. */
 export class RecordCopiers implements RecordCopier {
@@ -36,6 +38,10 @@ export class RecordCopiers implements RecordCopier {
   report(link: string): PartitionReport[] {
     const nowMs = this.#context.clock.monotonicMs()
     return [...(this.#copiers.get(link)?.partitions() ?? [])].flatMap((partition) => partition.report(nowMs) ?? [])
+  }
+
+  saveRemoved(link: string, removed: Removed): Promise<Saved> {
+    return this.#copiers.get(link)?.saveRemoved(removed) ?? Promise.reject(new KafkaError(`there is no link ${link}`))
   }
 
   async stop(): Promise<void> {

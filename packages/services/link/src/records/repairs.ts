@@ -1,5 +1,5 @@
-import { asError, Offset } from '@gregor/base'
-import { partitionText } from '@gregor/client'
+import { asError, Offset, type TopicId } from '@gregor/base'
+import { KafkaError, partitionText } from '@gregor/client'
 import { type LinkProblem, storedCutOf } from '@gregor/metadata'
 import { baseOffsetOf, type BatchHeader } from '@gregor/protocol'
 import type { AbortedStart, ActiveProducer } from '@gregor/replication'
@@ -125,6 +125,36 @@ async function saveAndCut(
   mirror.saved = undefined
   await log.cut(Offset(endOffset), aborted)
   context.meters.diverged.inc(to - from)
+}
+
+/** The records that a failover is about to remove from a closing mirror. */
+export interface Removed {
+  readonly topicId: TopicId
+  readonly partition: number
+  readonly from: number
+  readonly cutOffset: number
+  readonly to: number
+}
+
+export interface Saved {
+  readonly records: number
+  readonly isCompactedPast: boolean
+}
+
+/** The next manager asks for the same records, and so does one whose call has timed out. They are saved only once. */
+export async function saveRemoved(context: CopyContext, mirror: MirrorPartition, removed: Removed): Promise<Saved> {
+  const { log } = mirror
+  const isCurrent = (): boolean => log?.isCurrent === true && mirror.state === 'closing'
+  if (log === undefined || !isCurrent()) throw new KafkaError(`${partitionText(mirror)} is not closing on this broker`)
+  const range = { ...removed, from: Math.max(removed.from, log.logStartOffset) }
+  const key = `${range.from} ${range.cutOffset} ${range.to}`
+  if (mirror.removing?.key !== key)
+    mirror.removing = { key, count: context.saves.run(() => saveDiverged(context, mirror, range, isCurrent)) }
+  const records = await mirror.removing.count.catch((error: unknown) => {
+    mirror.removing = undefined
+    throw error
+  })
+  return { records, isCompactedPast: log.isCompactedPast(Offset(range.from)) }
 }
 
 /**

@@ -135,7 +135,13 @@ export class CommandWorld {
         const state = mirror.state === 'copying' && this.link.state === 'paused' ? 'paused' : mirror.state
         const end = this.sourceEnd(topic)
         const offsets = { endOffset: end, committedOffset: end, stableOffset: end, sourceEndOffset: end }
-        const rest = { sourceEpoch: 3, isVerified: true, recoveryPointMs: 250, openTransactions: [] }
+        const rest = {
+          sourceEpoch: 3,
+          isVerified: true,
+          recoveryPointMs: 250,
+          hasTransactions: false,
+          openTransactions: []
+        }
         return this.report({ topic, topicId, state, partition: 0, ...offsets, ...rest }) ?? []
       })
   }

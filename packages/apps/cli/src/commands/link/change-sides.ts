@@ -1,7 +1,7 @@
 import type { ResultOf, Session } from '@gregor/admin'
 import { failOverLink, promoteLink, refusalOf, reverseLink } from '@gregor/admin/links'
 import { groupBy } from '@gregor/base'
-import { count, duration, time } from '@gregor/base/format'
+import { count, duration, printable, time } from '@gregor/base/format'
 import { bullets, table } from '../../format/table.ts'
 import type { Report } from '../../report.ts'
 import {
@@ -54,9 +54,9 @@ export async function failover(
   session: Session,
   name: string,
   topics: string[],
-  options: ChangeOptions & { readonly yes?: boolean }
+  options: ChangeOptions & { readonly yes?: boolean; readonly allowTorn?: boolean }
 ): Promise<Report> {
-  const input = { ...selection(name, topics, options), confirmed: options.yes }
+  const input = { ...selection(name, topics, options), confirmed: options.yes, allowTorn: options.allowTorn }
   const json = await failOverLink.run(session, input).catch(async (error: unknown) => {
     const problems = refusalOf(error)?.problems
     const isQuestion = problems?.every(({ code }) => QUESTIONS.has(code)) === true
@@ -71,7 +71,9 @@ export async function failover(
       ? `Link ${name} can fail over ${topicsText(json)}.`
       : `Failed over ${topicsText(json)}. This cluster accepts writes.`,
     lossText(json),
+    ...removedLines(json),
     ...transactionLines(json),
+    ...unprovenLines(json),
     dryRun
       ? ''
       : `Point the clients of these topics at this cluster. ${wayBack(name)} That command first saves any records that this cluster is missing.`
@@ -83,18 +85,43 @@ function lossText({ lostSeconds, completeUntilMs }: Failover): string {
   return `Recovery point: ${duration(lostSeconds * 1000)}. Records that the source accepted after ${time(completeUntilMs)} may be lost.`
 }
 
+function removedLines({ removed, dryRun }: Failover): string[] {
+  if (removed.length === 0) return []
+  const rows = Array.from(
+    groupBy(removed, ({ topic }) => topic),
+    ([topic, partitions]) => [
+      topic,
+      String(partitions.reduce((sum, one) => sum + one.records, 0)),
+      partitions[0]!.savedIn
+    ]
+  )
+  return [
+    `So that no transaction is torn, these records ${dryRun ? 'would be' : 'were'} saved and then removed:`,
+    table(['topic', 'records', 'saved to'], rows)
+  ]
+}
+
 function transactionLines({ transactions, dryRun }: Failover): string[] {
   if (transactions.length === 0) return []
-  // Partially committed transactions come first, because the list may be shortened.
-  const lines = transactions
-    .toSorted((a, b) => b.committedIn.length - a.committedIn.length)
-    .map(({ producerId, producerEpoch, abortedIn, committedIn }) => {
-      const torn = committedIn.length === 0 ? '' : `, but COMMITTED in ${namesText(committedIn)}`
-      return `producer ${producerId} (epoch ${producerEpoch}): aborted in ${namesText(abortedIn)}${torn}`
-    })
+  const lineOf = ({ producerId, producerEpoch, abortedIn, committedIn }: Failover['transactions'][number]): string =>
+    committedIn.length === 0
+      ? `producer ${producerId} (epoch ${producerEpoch}): aborted in ${namesText(abortedIn)}`
+      : printable(
+          `producer ${producerId} (epoch ${producerEpoch}): aborted in ${abortedIn.join(', ')}, but COMMITTED in ${committedIn.join(', ')}`
+        )
+  // Only the list of the transactions that are aborted everywhere may be shortened.
   return [
-    `The failover ${dryRun ? 'would abort' : 'aborts'} ${count(lines.length, 'open transaction')}:`,
-    ...bullets(lines)
+    `The failover ${dryRun ? 'would abort' : 'aborts'} ${count(transactions.length, 'open transaction')}:`,
+    ...transactions.filter(({ committedIn }) => committedIn.length > 0).map((torn) => `- ${lineOf(torn)}`),
+    ...bullets(transactions.filter(({ committedIn }) => committedIn.length === 0).map(lineOf))
+  ]
+}
+
+function unprovenLines({ unproven }: Failover): string[] {
+  if (unproven.length === 0) return []
+  return [
+    'The transactions that end at or after these offsets may be torn:',
+    ...unproven.map(({ topic, partition, offset }) => printable(`- ${topic}-${partition}: ${offset}`))
   ]
 }
 

@@ -89,7 +89,7 @@ export function moveMirrors(
   const epochs: MetadataRecord[] = []
   const states: MetadataRecord[] = []
   const writable = new Set<string>()
-  for (const { from, topicId, state, problem, promotionPoints, lostMs } of transitions) {
+  for (const { from, topicId, state, problem, promotionPoints, lostMs, allowsTorn } of transitions) {
     const topic = image.topics.get(topicId)
     const before = image.mirrors.get(topicId)
     if (topic === undefined || before?.link !== link.name) {
@@ -103,7 +103,7 @@ export function moveMirrors(
       return reject(ErrorCode.INVALID_REQUEST, message)
     }
     const history = before.state === state ? {} : { sinceMs: wallMs, previousState: before.state }
-    const after: Mirror = { ...before, ...history, state, problem, promotionPoints, lostMs }
+    const after: Mirror = { ...before, ...history, state, problem, promotionPoints, lostMs, allowsTorn }
     states.push(kinds.mirrors.record(topicId, after))
     if (state !== 'promoted' && state !== 'failed-over') continue
     if (promotionPoints?.length !== topic.partitions.length) {
