@@ -188,7 +188,9 @@ test('a failover undoes a partially copied transaction, and reverse saves the lo
     code: 1,
     stderr: expect.stringMatching(/source still answers.*gregor link promote dr.*--yes/s)
   })
-  expect((await gregor(east, 'link failover dr --dry-run --allow-torn')).stdout).toMatch(/aborted in orders-0, but COMMITTED in payments-0/)
+  expect((await gregor(east, 'link failover dr --dry-run --allow-torn')).stdout).toMatch(
+    /aborted in orders-0, but COMMITTED in payments-0/
+  )
   const removed = [{ topic: 'payments', partition: 0, offset: 1, records: 1, savedIn: 'payments.diverged' }]
   expect(await link(east, 'failover', { dryRun: true })).toMatchObject({ removed, unproven: [] })
   expect(await read(east, 'payments')).toEqual(['paid'])

@@ -95,7 +95,8 @@ export async function saveDiverged(
     await producer.flush()
   }
   for await (const [batch, bytes] of batches()) {
-    if (isControl(batch.attributes) || skippedBatches.has(batch.baseOffset) || range.includes?.(batch) === false) continue
+    if (isControl(batch.attributes) || skippedBatches.has(batch.baseOffset) || range.includes?.(batch) === false)
+      continue
     if (!isTransactional(batch.attributes) && batch.lastOffset < (range.cutOffset ?? 0)) continue
     const records = recordsIn(batch, bytes, SMALL_BYTES)
     await (records === undefined ? context.largeSaves.run(() => saveLarge(batch, bytes)) : save(records))
