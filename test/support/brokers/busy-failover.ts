@@ -39,9 +39,9 @@ export async function failOverUnderLoad({
   )
   const committedMs = new Map<string, number>()
   const state = { isLost: false }
-  const retry = { retries: 8, initialRetryTime: 5, maxRetryTime: 50 }
+  const retry = { retries: 5, initialRetryTime: 10, maxRetryTime: 50, factor: 0.2, multiplier: 2 }
   const produce = async (id: string): Promise<void> => {
-    const producer = kafkaClient(source).producer({ transactionalId: id, maxInFlightRequests: 1, retry })
+    const producer = kafkaClient(source, retry).producer({ transactionalId: id, maxInFlightRequests: 1, retry })
     for (let count = 0; !state.isLost; count++) {
       const value = `${id}-${count}`
       try {
