@@ -85,6 +85,7 @@ export async function failOverUnderLoad({
     const saved = records === 0 ? [] : await read(`${topic}.diverged`)
     expect([saved.length, saved.filter((value) => kept.has(value))]).toEqual([records, []])
   }
-  await producing
+  // kafkajs may retry a commit until the source is back.
+  await Promise.race([producing, pause(2000)])
   return result
 }
