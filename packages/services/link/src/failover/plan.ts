@@ -1,17 +1,14 @@
 import { groupBy, type TopicId } from '@gregor/base'
 import { partitionText } from '@gregor/client'
 import { ConfigResourceType } from '@gregor/config'
-import { CUTS_LEVEL, gregorVersion, levelsOf, type Link, type LinkProblem, type PromotionPoint } from '@gregor/metadata'
+import type { Link, LinkProblem, PromotionPoint } from '@gregor/metadata'
 import { type CommandContext, problemOf } from '../commands/context.ts'
 import { type NamedMirror, partitionsOf, type Reports } from '../commands/mirrors.ts'
 import type { LinkResults } from '../commands/types.ts'
 import { unfinishedAt } from './core/find-cut.ts'
 import type { Part } from './core/parts.ts'
 import type { Placed } from './core/transactions.ts'
-import { type Search, searchCut, type SearchedLog } from './search.ts'
-
-/** The time of an older cut says nothing about a marker, because a cut is not renewed while its topic is idle. */
-const FRESH_CUT_MS = 10_000
+import { oldBrokers, type Search, searchCut, type SearchedLog } from './search.ts'
 
 /** The end of a partition that a failover removes. */
 export interface Removal {
@@ -44,9 +41,7 @@ export async function planFailover(
 ): Promise<Plan> {
   const search = await searchCut(context, link.name, mirrors, reports)
   const { logs } = search
-  const old = [...context.image.brokers.values()].filter(
-    (one) => levelsOf(one.features, gregorVersion).maxLevel < CUTS_LEVEL
-  )
+  const old = oldBrokers(context)
   const cuts = !allowsTorn && old.length === 0
   const ends = logs.map((log, index) =>
     cuts && log.isSelected ? Math.min(search.ends[index]!, unreadFrom(log)) : Infinity
@@ -71,7 +66,7 @@ export async function planFailover(
   const isTorn = unproven.length > 0 || transactions.some(({ committedIn }) => committedIn.length > 0)
   const warnings = [
     ...problemOf(
-      isTorn && !allowsTorn ? old.map(({ id }) => String(id)) : [],
+      isTorn && !allowsTorn ? old.map(String) : [],
       'too-old-to-cut',
       'the failover cannot end at a consistent cut, because these brokers run an earlier release',
       'Check the transactions that are listed.'
@@ -140,7 +135,6 @@ function removalOf({ image, clock }: CommandContext, log: SearchedLog & { readon
     return knownMs > 0 ? Math.min(least, knownMs) : least
   }, markerMs)
   const isTiered = image.configOverrides(ConfigResourceType.topic, topic).get('remote.storage.enable') === 'true'
-  const lastMs = Math.max(removed.at(-1)?.marker!.atMs ?? markerMs, completeMs ?? -Infinity)
   return {
     topic,
     topicId,
@@ -153,8 +147,8 @@ function removalOf({ image, clock }: CommandContext, log: SearchedLog & { readon
     from: undone.reduce((least, { firstOffset }) => Math.min(least, firstOffset), offset),
     to: Math.min(to, report!.gapOffset ?? Infinity),
     records: records + Math.max(0, to - Math.max(reached, offset)),
-    lostFromMs: Math.min(clock.wallMs(), markerMs - cutMs < FRESH_CUT_MS ? cutMs : Math.max(cutMs, writtenMs)),
-    spanMs: lastMs - Math.max(markerMs, cutMs)
+    lostFromMs: Math.min(clock.wallMs(), Math.max(cutMs, writtenMs)),
+    spanMs: Math.min(clock.wallMs(), log.newestMs) - Math.max(markerMs, cutMs)
   }
 }
 

@@ -24,6 +24,8 @@ export interface Scan {
   readonly reached: number
   readonly parts: readonly Part[]
   readonly plainRecords: number
+  /** The largest timestamp, or Infinity if the log was not read to its end. */
+  readonly newestMs: number
 }
 
 /** Reads the transactions in local logs. */
@@ -35,6 +37,7 @@ export async function scanLogs({ local, clock }: CommandContext, stretches: read
   const scan = async ({ topic, partition, from, to, sinceMs }: Stretch): Promise<Scan> => {
     let collector = new PartCollector(false)
     let reached = 0
+    let newestMs = -Infinity
     try {
       if (sinceMs < Infinity && from > 0) {
         const [timed] = await retry(local, () =>
@@ -51,6 +54,7 @@ export async function scanLogs({ local, clock }: CommandContext, stretches: read
           if (isMarker) markers++
           collector.add(batch, isMarker && !isAbortMarker(bytes, batch.position))
           reached = batch.lastOffset + 1
+          newestMs = Math.max(newestMs, batch.maxTimestamp)
         }
         if (markers > PARTS_MAX || clock.monotonicMs() > deadlineMs) budget.bytes = 0
       })
@@ -58,7 +62,13 @@ export async function scanLogs({ local, clock }: CommandContext, stretches: read
     } catch (error) {
       if (!(error instanceof KafkaError)) throw error
     }
-    return { from, reached, parts: collector.parts, plainRecords: collector.plainRecords }
+    return {
+      from,
+      reached,
+      parts: collector.parts,
+      plainRecords: collector.plainRecords,
+      newestMs: reached < to ? Infinity : newestMs
+    }
   }
   await forEachConcurrently(
     stretches.entries(),

@@ -1,6 +1,6 @@
 import { type TopicId, within } from '@gregor/base'
 import { partitionText, type TopicPartition } from '@gregor/client'
-import { isReadOnly, storedCutOf } from '@gregor/metadata'
+import { CUTS_LEVEL, gregorVersion, isReadOnly, levelsOf, storedCutOf } from '@gregor/metadata'
 import type { CommandContext } from '../commands/context.ts'
 import { type NamedMirror, namedMirrors, partitionsOf, type Reports } from '../commands/mirrors.ts'
 import { type PartitionProducer, producersOf } from '../commands/writers.ts'
@@ -50,7 +50,10 @@ export async function searchCut(
 ): Promise<Search> {
   const all = placesOf(context, link, selected, reports)
   const mirrored = all.filter(({ topicId }) => isReadOnly(context.image.mirrors.get(topicId)))
-  const hasTransactions = ({ cut, report }: Place): boolean => cut !== undefined || report?.hasTransactions !== false
+  // An earlier release does not report whether a partition has transactions.
+  const isMixed = oldBrokers(context).length > 0
+  const hasTransactions = ({ cut, report }: Place): boolean =>
+    isMixed || cut !== undefined || report?.hasTransactions === true || report?.openTransactions.length !== 0
   const searched = mirrored.filter((place) => place.report !== undefined && hasTransactions(place))
   if (!searched.some(({ isSelected }) => isSelected)) return { logs: [], ends: [], isExact: true, unknown: [] }
   const isExact = searched.every(({ cut }) => cut?.isExact === true)
@@ -96,6 +99,12 @@ export async function searchCut(
   ]
   return { logs, ends: found.ends, isExact, unknown: [...new Set(unknown.map(partitionText))] }
 }
+
+/** Returns the brokers that would not truncate their logs at a failover. */
+export const oldBrokers = ({ image }: CommandContext): number[] =>
+  [...image.brokers.values()].flatMap(({ id, features }) =>
+    levelsOf(features, gregorVersion).maxLevel < CUTS_LEVEL ? id : []
+  )
 
 const isCutShort = ({ reached, to }: SearchedLog): boolean => reached < to
 

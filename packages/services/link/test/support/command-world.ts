@@ -139,7 +139,6 @@ export class CommandWorld {
           sourceEpoch: 3,
           isVerified: true,
           recoveryPointMs: 250,
-          hasTransactions: false,
           openTransactions: []
         }
         return this.report({ topic, topicId, state, partition: 0, ...offsets, ...rest }) ?? []
