@@ -4,6 +4,7 @@ import { join } from 'node:path'
 import { setTimeout as pause } from 'node:timers/promises'
 import { afterAll, beforeAll, expect, test } from '@jest/globals'
 import type { LinkResults } from '@gregor/link'
+import { BATCH, batchesOf, computeCrc } from '@gregor/protocol'
 import kafkajs, { type Admin, type Producer } from 'kafkajs'
 import { startTestCluster, stopBroker, type TestCluster } from '../support/brokers/cluster.ts'
 import { callOperation } from '../support/clients/admin-api.ts'
@@ -154,12 +155,15 @@ test('shows changes that were made by hand in this cluster, and a transaction th
   await writer.disconnect()
 }, 120_000)
 
-test('finds a damaged record, which stops a promotion until a verification is clean', async () => {
+test('finds a changed record, which stops a promotion until a verification is clean', async () => {
   // A running broker would serve the record from its memory.
   await stopBroker(west, 1)
   const { path, bytes } = (await findInLogs(west, 'needle'))!
   const damaged = Buffer.from(bytes)
   damaged.write('noodle', bytes.indexOf('needle'))
+  // The broker itself would notice a wrong CRC, and take the replica offline.
+  for (const { position } of batchesOf(damaged))
+    damaged.writeUInt32BE(computeCrc(damaged, position), position + BATCH.CRC)
   await writeFile(path, damaged)
   await west.start(1)
   await west.ready(60_000)

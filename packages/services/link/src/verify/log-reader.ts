@@ -100,6 +100,7 @@ export class LogReader {
 
   async #patiently<Value>(attempt: () => Promise<Value>): Promise<Value> {
     const { clock } = this.#context
+    const reasons = new Set<string>()
     for (let sinceMs: number | undefined; ; await wait(this.#context, RETRY_MS)) {
       await this.#settings.proceed()
       try {
@@ -108,9 +109,11 @@ export class LogReader {
         return value
       } catch (error) {
         if (!(error instanceof KafkaError) || error instanceof DamagedBatchError) throw error
+        // The first reason may be the cause of the others, as when a damaged replica is taken offline.
+        reasons.add(error.message)
         sinceMs ??= this.#failingSinceMs ??= clock.monotonicMs()
         if (error.retriable && clock.monotonicMs() - sinceMs < PATIENCE_MS) continue
-        throw new KafkaError(`the ${this.#side} cannot be read: ${error.message}`, { cause: error })
+        throw new KafkaError(`the ${this.#side} cannot be read: ${[...reasons].join('; ')}`, { cause: error })
       }
     }
   }
