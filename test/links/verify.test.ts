@@ -108,7 +108,7 @@ test('says yes while clients write and commit, although only the source has comp
   const result = await verify().finally(() => stop.abort())
   await writing
   expect(result).toMatchObject({ obstacles: [], differences: [], unchecked: [], ready: true, partitions: 4 })
-  expect(result.compared).toEqual(expect.arrayContaining(['records', 'topics', 'acls', 'schemas', 'offsets']))
+  expect(result.compared).toEqual(expect.arrayContaining(['records', 'topic configs', 'acls', 'schemas', 'offsets']))
   expect(await findInLogs(west, 'outdated')).toBeDefined()
 }, 120_000)
 
@@ -143,8 +143,9 @@ test('shows what a paused link has not copied', async () => {
 test('shows changes that were made by hand in this cluster, and a transaction that stays open', async () => {
   await standby.createAcls({ acl: [denial] })
   await commit(standby, 2)
-  expect(codesOf((await verify()).differences)).toEqual(['acls-differ', 'offsets-differ'])
+  expect(codesOf((await verify()).differences)).toEqual(['acls-differ', 'group-offsets-differ'])
   await standby.deleteAcls({ filters: [denial] })
+  await standby.deleteGroups(['billing'])
   const writer = kafkaClient(east.bootstrap).producer({ transactionalId: 'slow', idempotent: true, transactionTimeout })
   await writer.connect()
   const transaction = await writer.transaction()

@@ -8,6 +8,8 @@ import type { TaskRunner } from './task-runner.ts'
 export const NOT_COMPARED = 'not-compared'
 
 const STORE_INTERVAL_MS = 1000
+/** A message may contain an offset that changes all the time. */
+const NUMBERS_INTERVAL_MS = 30_000
 /** For each task and code. The metadata is in the memory of every broker, and each topic may have a difference. */
 const STORED_MAX = 50
 
@@ -49,30 +51,36 @@ export class KnownDifferences {
   }
 
   async #storeRegularly(): Promise<void> {
-    const { image, change, scheduler } = this.#ports
+    const { image, change, clock, scheduler } = this.#ports
     const { signal } = this.#stop
-    for (; !signal.aborted; await pause(scheduler, STORE_INTERVAL_MS, signal)) {
+    for (let storedMs = -Infinity; !signal.aborted; await pause(scheduler, STORE_INTERVAL_MS, signal)) {
       const link = image.links.get(this.#link)
       if (link === undefined || link.state === 'ended') continue
       const differences = Object.fromEntries(
         this.#byTask(link).flatMap(([task, found]) => (found === undefined ? [] : [[task, shortened(found)]]))
       )
-      if (JSON.stringify(differences) !== JSON.stringify(link.differences ?? {}))
-        await unlessFailed(change({ kind: 'update-link', name: link.name, fields: { differences } }))
+      const isRecent = clock.monotonicMs() - storedMs < NUMBERS_INTERVAL_MS
+      const textOf = (value: object): string => isRecent ? JSON.stringify(value).replaceAll(/\b\d+\b/g, '') : JSON.stringify(value)
+      if (textOf(differences) === textOf(link.differences ?? {})) continue
+      await unlessFailed(change({ kind: 'update-link', name: link.name, fields: { differences } }))
+      storedMs = clock.monotonicMs()
     }
   }
 }
 
 /** The entry that stands for the rest has no topic, so it concerns every change of sides. */
-export const shortened = (differences: readonly Problem[]): Problem[] =>
+const shortened = (differences: readonly Problem[]): Problem[] =>
   [...groupBy(differences, ({ code }) => code)].flatMap(([code, same]) => {
     if (same.length <= STORED_MAX) return same
     const message = `There are ${same.length - STORED_MAX + 1} more differences of this kind.`
     return [...same.slice(0, STORED_MAX - 1), { code, message, nextStep: '`gregor link verify` lists all of them.' }]
   })
 
+/** Turns a name like `groupConfigs` into words. */
+export const taskText = (task: string): string => task === 'topics' ? 'topic configs' : task.replaceAll(/[A-Z]/g, (capital) => ` ${capital.toLowerCase()}`)
+
 const notCompared = (tasks: readonly string[]): Problem => ({
   code: NOT_COMPARED,
-  message: `The link has not yet compared the following with the source, so more may differ: ${tasks.join(', ')}.`,
+  message: `The link has not yet compared the following with the source, so more may differ: ${tasks.map(taskText).join(', ')}.`,
   nextStep: 'A running link does that within seconds of reaching the source. If the source is lost, check them by hand.'
 })

@@ -1,6 +1,8 @@
 import { groupBy } from '@gregor/base'
 import { type Cluster, partitionText, retry } from '@gregor/client'
+import type { Link } from '@gregor/metadata'
 import type { LinkPorts } from '../ports.ts'
+import { readHeldOffsets } from '../state/offsets/held-offsets.ts'
 import { readOffsets } from '../state/offsets/read-offsets.ts'
 import { groupMatcher } from '../state/select-topics.ts'
 import { type Comparison, locally, type Problem, someOf } from '../state/task.ts'
@@ -37,7 +39,7 @@ export async function compareOffsets(ports: LinkPorts, { link, source, topics }:
       [first, here, last].map((offsets) => offsets.get(`${partitionText(one)} ${one.group}`)?.offset)
     // A group that exists only in this cluster is nothing that an application of the source would miss.
     open ??= [...new Map([...here, ...first]).values()].filter(({ group }) => sourceGroups.has(group))
-    open = open.filter((one) => !isBetween(offsetsOf(one)))
+    open = await withoutOwned(ports, link, open.filter((one) => !isBetween(offsetsOf(one))))
     if (open.length > 0 && clock.monotonicMs() < deadlineMs && !source.stopping.aborted) continue
     return [...groupBy(open, ({ group, topic }) => `${topic} ${group}`).values()].map((same) => {
       const { group, topic } = same[0]!
@@ -45,7 +47,7 @@ export async function compareOffsets(ports: LinkPorts, { link, source, topics }:
         const [, own = 'none', latest = 'none'] = offsetsOf(one)
         return `${partitionText(one)} (${own} here, ${latest} at the source)`
       })
-      const nextStep = `If the group has not moved here, check \`gregor link status ${link.name}\`, and do not commit its offsets in this cluster.`
+      const nextStep = `A running link copies offsets within seconds. \`gregor link status ${link.name}\` shows why it does not.`
       return {
         code: 'offsets-differ',
         message: `Group ${group} has other offsets in ${someOf(places)}.`,
@@ -54,6 +56,17 @@ export async function compareOffsets(ports: LinkPorts, { link, source, topics }:
       }
     })
   }
+}
+
+/** A group that reads a mirror here has moved. A running link itself reports the other offsets that were committed here. */
+async function withoutOwned(ports: LinkPorts, link: Link, positions: readonly Position[]): Promise<Position[]> {
+  if (positions.length === 0) return []
+  const names = new Set(positions.map(({ group }) => group))
+  const { groups } = await locally('read its group offsets', readHeldOffsets(ports, (group) => names.has(group)))
+  return positions.filter((one) => {
+    const held = groups.get(one.group)?.get(partitionText(one))
+    return !(held?.isRead === true || (held?.mark?.isOwn === true && link.state === 'running'))
+  })
 }
 
 /** Whether this cluster's offset is one that the source may have had between its two readings. */

@@ -1,5 +1,5 @@
 import { KafkaError } from '@gregor/client'
-import { NOT_COMPARED } from '../state/known-differences.ts'
+import { NOT_COMPARED, taskText } from '../state/known-differences.ts'
 import type { Comparison, Problem } from '../state/task.ts'
 import type { TaskRunner } from '../state/task-runner.ts'
 
@@ -19,7 +19,8 @@ export async function compareState(
   const { link } = comparison
   const result = { compared: [] as string[], differences: [] as Problem[], unchecked: [] as Problem[] }
   // One at a time, because they share the connections to the source.
-  for (const [name, runner] of Object.entries(runners).filter(([, one]) => one.canCompare(link))) {
+  for (const [task, runner] of Object.entries(runners).filter(([, one]) => one.canCompare(link))) {
+    const name = taskText(task)
     try {
       result.differences.push(...(await runner.compare(comparison)))
       result.compared.push(name)

@@ -22,6 +22,7 @@ import type { LinkCommand, LinkResults } from '../commands/types.ts'
 import type { PartitionReport } from '../reports.ts'
 import type { Source } from '../source.ts'
 import { NOT_COMPARED } from '../state/known-differences.ts'
+import { schemasTopic } from '../state/select-topics.ts'
 import type { Problem } from '../state/task.ts'
 import { RecordCheck } from './record-check.ts'
 
@@ -49,7 +50,9 @@ export class Verification {
     this.#command = command
     this.#proceed = proceed
     this.#link = requireLink(context, command.name)
-    this.#topics = namesOf(selectLive(context, command.name, command))
+    const mirrors = selectLive(context, command.name, command)
+    this.#topics = namesOf(mirrors)
+    this.#partitions = partitionsOf(context, mirrors).length
     if (this.#topics.length > 0 || (this.#link.state !== 'ended' && isWholeLink(command))) return
     const nextStep = `\`gregor link status ${command.name}\` shows their states. Verify in the cluster that has the mirrors.`
     refuseIfAny([problem('no-mirrors', 'none of these topics is a read-only mirror', nextStep)])
@@ -94,9 +97,9 @@ export class Verification {
     // What was left at the source by topics that have changed sides is no obstacle for the others.
     const moved = new Set(namesOf(inState(namedMirrors(context, link.name), 'promoted', 'failed-over')))
     const unsolved = concerning(context, this.#command, problems).filter(({ topic = '' }) => !moved.has(topic))
-    const codes = new Set([...this.#obstacles, ...this.#unchecked].map(({ code }) => code))
-    this.#obstacles.push(...idleProblems(link, mirrors), ...unsolved.filter(({ code }) => !codes.has(code)))
     const known = concerning(context, this.#command, knownDifferences(context, link.name))
+    const codes = new Set([...this.#obstacles, ...this.#unchecked, ...known].map(({ code }) => code))
+    this.#obstacles.push(...idleProblems(link, mirrors), ...unsolved.filter(({ code }) => !codes.has(code)))
     const clashes = new Set(known.filter(({ code }) => code === 'topic-exists').map(({ topic }) => topic))
     const isNew = ({ code, topic }: Problem): boolean => code !== 'topic-exists' || !clashes.has(topic)
     const own = [...(this.#records?.differences ?? []), ...this.#differences]
@@ -121,7 +124,9 @@ export class Verification {
     const state = await context.state.compare(link.name, source, new Set(namesOf(promotion.mirrors)))
     this.#differences.push(...concerning(context, command, state.differences))
     this.#unchecked.push(...records.unchecked, ...state.unchecked)
-    this.#compared = [...(records.unchecked.length === 0 ? ['records'] : []), ...state.compared]
+    const hasSchemas = link.schemas === 'topic' && (isWholeLink(command) || this.#topics.includes(schemasTopic))
+    const inRecords = records.unchecked.length > 0 ? [] : ['records', ...(hasSchemas ? ['schemas'] : [])]
+    this.#compared = [...inRecords, ...state.compared]
   }
 
   /** Returns the mirrors whose topics the source still has. */

@@ -43,7 +43,8 @@ export function linkText(link: LinkStatus, listsTopics: boolean): string {
       `groups that read mirrors here, and keep their own offsets for them: ${namesText(localGroups)}`
   ]
   const problems = link.problems.map((problem) => labeledText('problem', problem))
-  const differences = shortened(link.differences.map(differenceText))
+  const messages = new Set(link.problems.map(({ message }) => message))
+  const differences = shortened(link.differences.filter(({ message }) => !messages.has(message)).map(differenceText))
   const heading = link.state === 'ended' && differences.length > 0 ? ['When the link ended, this differed:'] : []
   const events = incidents.toReversed().map((incident) => {
     const place = incident.partition === null ? incident.topic : `${incident.topic}-${incident.partition}`
