@@ -76,7 +76,8 @@ export class AclCopier implements Task {
       ...(isEnforced ? [] : [notEnforced]),
       ...ownDenials(image, link, { wanted: acls, all: found ?? [] })
     ]
-    return []
+    // Anyone can already read the mirrors here, so this is also a problem before a change of sides.
+    return isEnforced ? [] : [notEnforced]
   }
 
   async #store(link: Link, acls: readonly Acl[]): Promise<void> {

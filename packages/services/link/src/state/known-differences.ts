@@ -76,8 +76,10 @@ const shortened = (differences: readonly Problem[]): Problem[] =>
     return [...same.slice(0, STORED_MAX - 1), { code, message, nextStep: '`gregor link verify` lists all of them.' }]
   })
 
+const fullerNames: Readonly<Record<string, string>> = { topics: 'topic configs', users: 'users and quotas' }
+
 /** Turns a name like `groupConfigs` into words. */
-export const taskText = (task: string): string => task === 'topics' ? 'topic configs' : task.replaceAll(/[A-Z]/g, (capital) => ` ${capital.toLowerCase()}`)
+export const taskText = (task: string): string => fullerNames[task] ?? task.replaceAll(/[A-Z]/g, (capital) => ` ${capital.toLowerCase()}`)
 
 const notCompared = (tasks: readonly string[]): Problem => ({
   code: NOT_COMPARED,

@@ -5,28 +5,37 @@ import { isCopiedConfig } from '@gregor/metadata'
 import { DescribeConfigsApi } from '@gregor/protocol/messages/describe-configs'
 import type { LinkPorts } from '../ports.ts'
 import { readBrokerSettings } from '../state/local-config.ts'
+import { configShortfalls } from '../state/settings/cluster-configs.ts'
+import { configDifference, fewestReplicas } from '../state/settings/topic-settings.ts'
 import { type Comparison, type Problem, someOf } from '../state/task.ts'
 import { configConverter } from '../state/topic-configs.ts'
 
 const TOPICS_PER_REQUEST = 500
 
-/** Compares the partition counts, and the configs that the link copies. The topic copier reports the other configs. */
+/** Compares the partition counts and the configs of all the topics, which the topic copier only visits in turns. */
 export async function compareConfigs(ports: LinkPorts, { link, source, topics }: Comparison): Promise<Problem[]> {
   const { image } = ports
-  const convert = configConverter(link, await readBrokerSettings(ports))
+  const brokerSettings = await readBrokerSettings(ports)
+  const convert = configConverter(link, brokerSettings)
   const resourceType = ConfigResourceType.topic
   const differences: Problem[] = []
   for (const names of chunksOf([...topics], TOPICS_PER_REQUEST)) {
     const resources = names.map((resourceName) => ({ resourceType, resourceName, configurationKeys: null }))
     const { results } = await source.cluster.request(DescribeConfigsApi, { resources })
     const listed = (await source.cluster.metadata(names)).topics
-    const counts = new Map(listed.map(({ name, partitions }) => [name, partitions.length]))
+    const layouts = new Map(listed.map(({ name, partitions }) => [name, partitions.map((one) => one.replicaNodes)]))
     for (const { resourceName: topic, errorCode, errorMessage, configs } of results) {
       checked(errorCode, `the configs of topic ${topic}`, errorMessage)
-      const wanted = new Map(Object.entries(convert(configs).configs))
-      const own = new Map([...image.configOverrides(resourceType, topic)].filter(([key]) => isCopiedConfig(key, link)))
-      wanted.set('partitions', String(counts.get(topic)))
-      own.set('partitions', String(image.topicByName(topic)?.partitions.length))
+      const converted = convert(configs)
+      const overrides = image.configOverrides(resourceType, topic)
+      const there = layouts.get(topic) ?? []
+      const here = image.topicByName(topic)?.partitions.map(({ replicas }) => replicas) ?? []
+      const shortfalls = configShortfalls({ configs, replicas: fewestReplicas(there) }, { link, brokerSettings, overrides, replicas: fewestReplicas(here) })
+      differences.push(...configDifference(topic, [...converted.rejections, ...shortfalls]))
+      const wanted = new Map(Object.entries(converted.configs))
+      const own = new Map([...overrides].filter(([key]) => isCopiedConfig(key, link)))
+      wanted.set('partitions', String(there.length))
+      own.set('partitions', String(here.length))
       const unequal = [...new Set([...wanted.keys(), ...own.keys()])]
         .filter((key) => wanted.get(key) !== own.get(key))
         .map(
