@@ -60,7 +60,8 @@ export class KnownDifferences {
         this.#byTask(link).flatMap(([task, found]) => (found === undefined ? [] : [[task, shortened(found)]]))
       )
       const isRecent = clock.monotonicMs() - storedMs < NUMBERS_INTERVAL_MS
-      const textOf = (value: object): string => isRecent ? JSON.stringify(value).replaceAll(/\b\d+\b/g, '') : JSON.stringify(value)
+      const textOf = (value: object): string =>
+        isRecent ? JSON.stringify(value).replaceAll(/\b\d+\b/g, '') : JSON.stringify(value)
       if (textOf(differences) === textOf(link.differences ?? {})) continue
       await unlessFailed(change({ kind: 'update-link', name: link.name, fields: { differences } }))
       storedMs = clock.monotonicMs()
@@ -79,7 +80,8 @@ const shortened = (differences: readonly Problem[]): Problem[] =>
 const fullerNames: Readonly<Record<string, string>> = { topics: 'topic configs', users: 'users and quotas' }
 
 /** Turns a name like `groupConfigs` into words. */
-export const taskText = (task: string): string => fullerNames[task] ?? task.replaceAll(/[A-Z]/g, (capital) => ` ${capital.toLowerCase()}`)
+export const taskText = (task: string): string =>
+  fullerNames[task] ?? task.replaceAll(/[A-Z]/g, (capital) => ` ${capital.toLowerCase()}`)
 
 const notCompared = (tasks: readonly string[]): Problem => ({
   code: NOT_COMPARED,

@@ -30,7 +30,10 @@ export async function compareConfigs(ports: LinkPorts, { link, source, topics }:
       const overrides = image.configOverrides(resourceType, topic)
       const there = layouts.get(topic) ?? []
       const here = image.topicByName(topic)?.partitions.map(({ replicas }) => replicas) ?? []
-      const shortfalls = configShortfalls({ configs, replicas: fewestReplicas(there) }, { link, brokerSettings, overrides, replicas: fewestReplicas(here) })
+      const shortfalls = configShortfalls(
+        { configs, replicas: fewestReplicas(there) },
+        { link, brokerSettings, overrides, replicas: fewestReplicas(here) }
+      )
       differences.push(...configDifference(topic, [...converted.rejections, ...shortfalls]))
       const wanted = new Map(Object.entries(converted.configs))
       const own = new Map([...overrides].filter(([key]) => isCopiedConfig(key, link)))

@@ -39,7 +39,11 @@ export async function compareOffsets(ports: LinkPorts, { link, source, topics }:
       [first, here, last].map((offsets) => offsets.get(`${partitionText(one)} ${one.group}`)?.offset)
     // A group that exists only in this cluster is nothing that an application of the source would miss.
     open ??= [...new Map([...here, ...first]).values()].filter(({ group }) => sourceGroups.has(group))
-    open = await withoutOwned(ports, link, open.filter((one) => !isBetween(offsetsOf(one))))
+    open = await withoutOwned(
+      ports,
+      link,
+      open.filter((one) => !isBetween(offsetsOf(one)))
+    )
     if (open.length > 0 && clock.monotonicMs() < deadlineMs && !source.stopping.aborted) continue
     return [...groupBy(open, ({ group, topic }) => `${topic} ${group}`).values()].map((same) => {
       const { group, topic } = same[0]!
@@ -62,7 +66,10 @@ export async function compareOffsets(ports: LinkPorts, { link, source, topics }:
 async function withoutOwned(ports: LinkPorts, link: Link, positions: readonly Position[]): Promise<Position[]> {
   if (positions.length === 0) return []
   const names = new Set(positions.map(({ group }) => group))
-  const { groups } = await locally('read its group offsets', readHeldOffsets(ports, (group) => names.has(group)))
+  const { groups } = await locally(
+    'read its group offsets',
+    readHeldOffsets(ports, (group) => names.has(group))
+  )
   return positions.filter((one) => {
     const held = groups.get(one.group)?.get(partitionText(one))
     return !(held?.isRead === true || (held?.mark?.isOwn === true && link.state === 'running'))

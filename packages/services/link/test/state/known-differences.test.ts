@@ -37,7 +37,9 @@ test('says that nothing was compared until a round has succeeded under some mana
   const { startManager, pass } = setUp()
   const first = startManager()
   await pass(2)
-  expect(first.known.list()).toMatchObject([{ code: 'not-compared', message: expect.stringContaining('group configs') }])
+  expect(first.known.list()).toMatchObject([
+    { code: 'not-compared', message: expect.stringContaining('group configs') }
+  ])
   first.runner.differences = []
   await pass(2)
   first.known.stop()
@@ -64,5 +66,9 @@ test('the differences that are not stored one by one concern every topic', async
   await pass(2)
   first.known.stop()
   const listed = startManager().known.list()
-  expect([listed.length, listed.at(-1)!.topic, listed.at(-1)!.message]).toEqual([50, undefined, expect.stringMatching(/31 more/)])
+  expect([listed.length, listed.at(-1)!.topic, listed.at(-1)!.message]).toEqual([
+    50,
+    undefined,
+    expect.stringMatching(/31 more/)
+  ])
 })

@@ -130,7 +130,8 @@ function steps(link: LinkStatus, stage: Stage): string {
         'Stop the producers that use transactions, including exactly-once Streams applications.'
       ]
     : ['Stop the producers. This link does not forward writes.']
-  const accept = 'Resolve the differences listed above. The promotion is refused for those that you do not name with --accept.'
+  const accept =
+    'Resolve the differences listed above. The promotion is refused for those that you do not name with --accept.'
   const all = [
     ...(link.differences.length > 0 ? [accept] : []),
     'Move each consumer group: stop all of its members in Kafka, wait 5 seconds, and run this command again. If it still shows these steps, start the members in Gregor.',
