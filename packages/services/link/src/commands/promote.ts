@@ -65,6 +65,8 @@ const DEFAULT_WAIT_MS = 30_000
 /** How long a step may take while forwarded writes are held. Producers time out after 30 seconds by default. */
 const HOLD_STEP_MS = 5000
 const RELEASE_MS = 2000
+/** A promotion resolves these differences itself, by waiting for the mirrors and running the final round. */
+const PASSING_CODES = new Set([NOT_COMPARED, 'offsets-behind'])
 /** These problems may resolve themselves without operator action. */
 const SLOW_CODES = new Set(['not-caught-up', 'no-leader'])
 
@@ -143,12 +145,12 @@ function differing(context: CommandContext, command: Command, clashes: readonly 
   return mergeProblems([...known, ...clashes.filter(({ code, topic }) => !named.has(`${code} ${topic}`))])
 }
 
-/** Refuses before a fence or a hold disturbs the producers. What has not been compared is left to the final round. */
+/** Refuses before a fence or a hold disturbs the producers. */
 async function refuseEarly(context: CommandContext, command: Command, clashes: readonly Problem[]): Promise<void> {
   if (unaccepted(differing(context, command, clashes), command.accept).length === 0) return
   // The operator may have resolved a difference just now.
   await context.state.refresh(command.name)
-  const found = differing(context, command, clashes).filter(({ code }) => code !== NOT_COMPARED)
+  const found = differing(context, command, clashes).filter(({ code }) => !PASSING_CODES.has(code))
   refuseUnaccepted(command, found)
 }
 

@@ -39,6 +39,12 @@ test('a difference that was resolved a moment ago does not stop a promotion', as
   expect(await world.run({ kind: 'promote' })).toMatchObject({ topics: ['orders', 'payments'], differences: [] })
 })
 
+test.each(['not-compared', 'offsets-behind'])('a promotion leaves %s to its final round', async (code) => {
+  const world = worldWith({ ...users, code })
+  world.onRound = (kind) => void (kind === 'final' && (world.differences = []))
+  expect(await world.run({ kind: 'promote' })).toMatchObject({ topics: ['orders', 'payments'], differences: [] })
+})
+
 test.each([['all'], ['missing-users']])('a promotion lists what it was told to accept (%s)', async (code) => {
   const result = await worldWith(users, config).run({ kind: 'promote', topics: ['payments'], accept: [code] })
   expect(result).toMatchObject({ topics: ['payments'], differences: [users] })
