@@ -163,8 +163,21 @@ test(
     await expect(link(west, 'promote')).rejects.toThrow('job-not-copied')
     expect(await standby.ok('GET /connectors/audit/config')).toMatchObject({ file: join(folder, 'west.txt') })
 
+    await standby.ok('PUT /connectors/audit/stop')
+    await standby.ok('PATCH /connectors/audit/offsets', {
+      offsets: [{ partition: { kafka_topic: 'bids', kafka_partition: 0 }, offset: { kafka_offset: 1 } }]
+    })
+    await source.ok('PUT /connectors/audit/stop')
+    await source.ok('PATCH /connectors/audit/offsets', {
+      offsets: [{ partition: { kafka_topic: 'bids', kafka_partition: 0 }, offset: { kafka_offset: 2 } }]
+    })
+    await caughtUp(west)
+    expect(await standby.ok('GET /connectors/audit/offsets')).toMatchObject({
+      offsets: [{ offset: { kafka_offset: 1 } }]
+    })
+
     await standby.ok('DELETE /connectors/audit')
-    await eventually(() => statesOf(west), { ...all('paused'), audit: 'paused' })
+    await eventually(() => statesOf(west), { ...all('paused'), audit: 'stopped' })
     await source.ok('DELETE /connectors/audit')
     await eventually(() => statesOf(west), all('paused'))
     await eventually(async () => (await statusOf(west)).mirrors.filter(({ topic }) => topic.includes('audit')), [])
@@ -196,6 +209,8 @@ test(
   async () => {
     await upload('vase')
     await eventually(archived, ['lamp', 'lamp', 'lamp', 'vase'])
+    await link(west, 'promote', { dryRun: true })
+    expect(await statesOf(east)).toEqual(all('running'))
     await link(west, 'promote')
     expect(await statesOf(east)).toEqual(all('paused'))
     await upload('lamp')

@@ -77,7 +77,10 @@ export interface LinkedJob {
   /** The topics for its rejected records or dead letters, which follow it. */
   readonly rejects: readonly string[]
   readonly isSink: boolean
-  /** Set by the entry that makes its state topic writable, or ends the link. From then on it is this cluster's job. */
+  /**
+   * Set by the entry that makes its state topic writable, or ends the link. From then on it is this cluster's job, and its
+   * group is not copied. A job that has always been this cluster's has an empty `id`.
+   */
   readonly hasMoved?: true | undefined
 }
 

@@ -64,7 +64,7 @@ export class JobCopier implements Task {
     const { link } = round
     const localJobs = new Set((await this.#jobs.list()).map(({ name }) => name))
     const plan = planJobs(image, link, offer, localJobs)
-    const { differences } = plan
+    const { differences, namesakes } = plan
     let { entries } = plan
     const before = copiedJobsOf(link)
     const added = entries.filter(({ name }) => !before.some((entry) => entry.name === name))
@@ -83,7 +83,8 @@ export class JobCopier implements Task {
       const isStale = next?.stateTopic !== stateTopic || (typeof sourceId === 'string' && sourceId !== id)
       if (isStale && id !== undefined && this.#isCopied(link.name, name)) await this.#jobs.removeState(stateTopic)
     }
-    if (!isDeepStrictEqual(entries, before)) await change({ kind: 'copy-jobs', link: link.name, jobs: entries })
+    if (namesakes.length > 0 || !isDeepStrictEqual(entries, before))
+      await change({ kind: 'copy-jobs', link: link.name, jobs: [...entries, ...namesakes] })
     const deadlineMs = this.#ports.clock.monotonicMs() + MIRROR_WAIT_MS.max
     for (const entry of entries) {
       const job = offered.get(entry.name)

@@ -7,6 +7,8 @@ import { type Problem, someOf } from '../task.ts'
 export interface JobPlan {
   /** The jobs that the link copies from now on. */
   readonly entries: LinkedJob[]
+  /** This cluster's own jobs with the name of a sink of the source, whose offsets must not replace theirs. */
+  readonly namesakes: LinkedJob[]
   readonly differences: Problem[]
 }
 
@@ -28,7 +30,7 @@ export const notCopied = (name: string, topics: readonly string[], [reason, next
 /** Decides which of the source's jobs the link copies. `localJobs` has the names of all jobs of this cluster. */
 export function planJobs(image: MetadataImage, link: Link, offer: JobOffer, localJobs: ReadonlySet<string>): JobPlan {
   const isSelected = topicMatcher({ ...link, jobs: undefined })
-  const plan: JobPlan = { entries: [], differences: [] }
+  const plan: JobPlan = { entries: [], namesakes: [], differences: [] }
   for (const job of offer.jobs) {
     const { name, id, stateTopic, isSink } = job
     const stored = link.jobs?.find((entry) => entry.name === name)
@@ -36,6 +38,8 @@ export function planJobs(image: MetadataImage, link: Link, offer: JobOffer, loca
     const isOwn = known === undefined && (localJobs.has(name) || image.topicByName(stateTopic) !== undefined)
     if (stored?.hasMoved && stored.id === id) continue
     if (isOwn && (job.activity === 'copy' || job.definition === null)) continue
+    if (isSink && stored === undefined && localJobs.has(name) && linkOfJob(image, name) === undefined)
+      plan.namesakes.push({ name, id: '', stateTopic, topics: [], rejects: [], isSink, hasMoved: true })
     const used = namesOf([...job.inputs, ...job.outputs])
     const selected = used.filter(isSelected)
     // A job has no topics until it has found or written one.
