@@ -35,7 +35,7 @@ test('a promotion names only the share group whose finished messages may run aga
     await at(source, `configs set group ${group} share.auto.offset.reset=earliest share.isolation.level=read_committed`)
   await at(source, 'queue send jobs slow quick')
   await at(source, 'queue work jobs --group gaps --count 2 --concurrency 2', '--', 'sh', '-c', '[ "$(cat)" = quick ]')
-  await at(source, 'queue work jobs --group backlog --count 1', '--', 'true')
+  await at(source, 'queue work jobs --group backlog --count 1', '--', 'false')
   await at(gregor.bootstrap, `link create dr --source ${source}`)
 
   const refused = await run(program, ['link', 'promote', 'dr', '--bootstrap', gregor.bootstrap])
@@ -46,5 +46,5 @@ test('a promotion names only the share group whose finished messages may run aga
   expect(configs).toMatch(/share\.isolation\.level +read_committed/)
   expect(configs).toMatch(/share\.delivery\.count\.limit +7/)
   expect(configs.match(/^share\./gm)).toHaveLength(3)
-  expect(await at(gregor.bootstrap, 'queue work jobs --group backlog --until-empty', '--', 'cat')).toBe('quick')
+  expect(await at(gregor.bootstrap, 'queue work jobs --group backlog --until-empty', '--', 'cat')).toBe('slowquick')
 })
