@@ -1,9 +1,9 @@
-import { isOrphan, type Link, type LinkProblem } from '@gregor/metadata'
+import { isOrphan, type Link } from '@gregor/metadata'
 import type { Source } from '../source.ts'
 import { presenceOf } from '../state/vanished-topics.ts'
-import { atSource, type CommandContext, problemOf, wait } from './context.ts'
+import { atSource, type CommandContext, wait } from './context.ts'
 import { finish } from './failover.ts'
-import { move, type NamedMirror, namesOf, selectReadOnly } from './mirrors.ts'
+import { move, type NamedMirror, namesOf, orphanWarnings, selectReadOnly } from './mirrors.ts'
 import type { LinkCommand, LinkResults, TopicSelection } from './types.ts'
 
 /** Returns the selected read-only mirrors whose topics still exist at the source. */
@@ -27,24 +27,6 @@ export async function awaitDeletions(
     }
     if (!mirrors.some(isGone)) return
   }
-}
-
-/** Says what a change of sides does with the mirrors of deleted topics. */
-export function orphanWarnings(mirrors: readonly NamedMirror[]): LinkProblem[] {
-  const named = (code: string, message: string, nextStep: string): LinkProblem[] =>
-    problemOf(namesOf(mirrors.filter(({ problem }) => problem?.code === code)), code, message, nextStep)
-  return [
-    ...named(
-      'source-topic-deleted',
-      'these topics were deleted at the source, and become ordinary topics here with the records that were copied',
-      'If you do not need them, delete them with `gregor topics delete`.'
-    ),
-    ...named(
-      'source-topic-recreated',
-      'these topics were created again at the source, and become ordinary topics here with the records of the OLD topics',
-      'Only the source has the records of the new topics.'
-    )
-  ]
 }
 
 /**

@@ -1,6 +1,6 @@
 import { duration, plural } from '@gregor/base/format'
 import { partitionText, unlessFailed } from '@gregor/client'
-import { isReadOnly, type Link, type LinkProblem } from '@gregor/metadata'
+import { isOrphan, isReadOnly, type Link, type LinkProblem } from '@gregor/metadata'
 import { type Plan, planFailover, type Removal } from '../failover/plan.ts'
 import { awaitRemovals, saveRemovals } from '../failover/remove.ts'
 import { divergedTopicOf } from '../records/diverged.ts'
@@ -20,6 +20,7 @@ import {
   type NamedMirror,
   namedMirrors,
   namesOf,
+  orphanWarnings,
   partitionsOf,
   pointsOf,
   readReports,
@@ -57,7 +58,7 @@ export async function failover(
     'any number of records may be missing from these topics, because the link has no recovery point for them yet',
     'If the source comes back, `gregor link reverse` saves the missing records.'
   )
-  warnings.push(...offsetsAhead(context, link, mirrors))
+  warnings.push(...offsetsAhead(context, link, mirrors), ...orphanWarnings(mirrors))
   const isRunning = (mirror: NamedMirror): boolean =>
     failing(partitionsOf(context, [mirror]), reports, ({ state }) => state !== 'stopped').length === 0
   const asks = command.confirmed !== true
@@ -128,7 +129,9 @@ function removesMuch({ removals }: Plan): LinkProblem[] {
 }
 
 const recoveryPointOf = (context: CommandContext, mirror: NamedMirror, reports: Reports): number | undefined =>
-  worst(partitionsOf(context, [mirror]).map((place) => reports.get(partitionText(place))?.recoveryPointMs))
+  isOrphan(mirror)
+    ? 0
+    : worst(partitionsOf(context, [mirror]).map((place) => reports.get(partitionText(place))?.recoveryPointMs))
 
 /**
  * Before it copies group offsets, the link waits only for running mirrors. The offsets may therefore mark input as
@@ -136,8 +139,9 @@ const recoveryPointOf = (context: CommandContext, mirror: NamedMirror, reports: 
  */
 function offsetsAhead(context: CommandContext, { name, groups }: Link, mirrors: readonly NamedMirror[]): LinkProblem[] {
   const hasOtherTopics = namedMirrors(context, name).length > 1
+  const idle = inState(mirrors, 'paused', 'stopped').filter((mirror) => !isOrphan(mirror))
   return problemOf(
-    groups.length > 0 && hasOtherTopics ? namesOf(inState(mirrors, 'paused', 'stopped')) : [],
+    groups.length > 0 && hasOtherTopics ? namesOf(idle) : [],
     'offsets-ahead',
     'group offsets were still being copied while these topics were paused or stopped, so a job that writes to these topics may skip input',
     'Before you start such a job in this cluster, reset the offsets of its group to the time at which copying ended, using `gregor groups reset-offsets`.'

@@ -107,6 +107,24 @@ export const withoutLeader = (partitions: readonly string[], alternative = ''): 
     `If the mirrors are new, try again in a few seconds. Otherwise, start the brokers that are down. \`gregor why ${partitions[0]}\` names them, and explains how to continue without them.${alternative}`
   )
 
+/** Says what a change of sides does with the mirrors of deleted topics. */
+export function orphanWarnings(mirrors: readonly NamedMirror[]): LinkProblem[] {
+  const named = (code: string, message: string, nextStep: string): LinkProblem[] =>
+    problemOf(namesOf(mirrors.filter(({ problem }) => problem?.code === code)), code, message, nextStep)
+  return [
+    ...named(
+      'source-topic-deleted',
+      'these topics were deleted at the source, and become ordinary topics here with the records that were copied',
+      'If you do not need them, delete them with `gregor topics delete`.'
+    ),
+    ...named(
+      'source-topic-recreated',
+      'these topics were created again at the source, and become ordinary topics here with the records of the OLD topics',
+      'Only the source has the records of the new topics.'
+    )
+  ]
+}
+
 /** Returns the greatest value, or undefined if there are no values or any value is unknown. */
 export function worst(values: readonly (number | undefined)[]): number | undefined {
   if (values.length === 0 || values.includes(undefined)) return undefined

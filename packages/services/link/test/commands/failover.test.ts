@@ -1,5 +1,7 @@
 import { tooOld } from '@gregor/admin'
 import { expect, test } from '@jest/globals'
+import { changeLinks } from '../../../../broker/controller/src/core/links/change-links.ts'
+import { vanishedProblem } from '../../src/state/vanished-topics.ts'
 import { CommandWorld, refusedWith } from '../support/command-world.ts'
 
 test('reports the worst recovery point', async () => {
@@ -10,6 +12,20 @@ test('reports the worst recovery point', async () => {
     lostSeconds: 4.2,
     completeUntilMs,
     warnings: []
+  })
+})
+
+test('says what becomes of the mirror of a deleted topic, and counts no loss for it', async () => {
+  const world = new CommandWorld()
+  const { id: topicId } = world.controller.image.topicByName('orders')!
+  const problem = vanishedProblem('dr', 'orders', 'deleted')
+  const transitions = [{ topicId, from: ['copying'], state: 'stopped', problem } as const]
+  world.controller.ask(changeLinks({ kind: 'move-mirrors', link: 'dr', transitions }))
+  world.report = (report) => ({ ...report, recoveryPointMs: report.topic === 'orders' ? 86_400_000 : 10 })
+  expect(await world.run({ kind: 'failover', confirmed: true })).toMatchObject({
+    topics: ['orders', 'payments'],
+    lostSeconds: 0.01,
+    warnings: [{ code: 'source-topic-deleted', message: expect.stringMatching(/ordinary topics.*: orders$/) }]
   })
 })
 
