@@ -9,6 +9,9 @@ export const SETTINGS_LEVEL = 7
 
 export type SettingId = Omit<Setting, 'value'>
 
+export const isQuota = ({ resourceType }: SettingId): boolean => resourceType === kinds.quotas.type
+export const isCredential = ({ resourceType }: SettingId): boolean => resourceType === kinds.scramCredentials.type
+
 export const settingText = ({ resourceType, resourceName, key }: SettingId): string =>
   JSON.stringify([resourceType, resourceName, key])
 
@@ -51,7 +54,7 @@ export const releasedSettings = (
  */
 export function isForeignSetting(image: MetadataImage, link: string, id: SettingId): boolean {
   const values = image.configOverrides(id.resourceType, id.resourceName)
-  const keys = id.resourceType === kinds.scramCredentials.type ? [...values.keys()] : [id.key]
+  const keys = isCredential(id) ? [...values.keys()] : [id.key]
   return keys.some((key) => {
     const [value, owner] = [values.get(key), image.settingOwners.get(resourceText(id), key)]
     return value !== undefined && (owner?.link !== link || owner.digest !== digestOf(value))

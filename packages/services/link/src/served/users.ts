@@ -3,7 +3,9 @@ import * as s from '@gregor/admin/schema'
 import { KafkaError } from '@gregor/client'
 import {
   anonymousPrincipal,
+  isCredential,
   isForeignSetting,
+  isQuota,
   kinds,
   scramUsers,
   settingsStoredBy,
@@ -47,9 +49,7 @@ export const serveUsers = ({ image }: Pick<LinkPorts, 'image'>) =>
         .values()
         .filter((link) => link.sourceClusterId === clusterId && link.state !== 'ended')
         .flatMap(({ name }) => settingsStoredBy(image, name).filter((id) => !isForeignSetting(image, name, id)))
-        .filter(({ resourceType: type }) =>
-          type === kinds.quotas.type ? maySeeQuotas : type === kinds.scramCredentials.type
-        )
+        .filter((id) => (isQuota(id) ? maySeeQuotas : isCredential(id)))
       const credentials = image.scramCredentials
         .entries()
         .map(([user, mechanism, value]) => ({ user, mechanism, stored: kinds.scramCredentials.value.encode(value) }))

@@ -1,9 +1,9 @@
 import { groupBy, ok } from '@gregor/base'
 import { ConfigResourceType } from '@gregor/config'
 import {
+  isCredential,
   isForeignSetting,
   isReadOnly,
-  kinds,
   type Link,
   type MetadataRecord,
   ownerRecord,
@@ -42,7 +42,7 @@ export function copySettings(
       ...lost.map((id) => ownerRecord(link.name, { ...id, value: undefined }))
     )
   }
-  const addsUser = settings.some(({ resourceType, value }) => resourceType === kinds.scramCredentials.type && value)
+  const addsUser = settings.some((setting) => isCredential(setting) && setting.value !== undefined)
   return ok(addsUser ? [...scramSecretRecords(state, context), ...records] : records)
 }
 
@@ -65,9 +65,9 @@ function topicRecords(state: ControllerState, topic: SettingId, settings: readon
 
 function plainRecords(state: ControllerState, resource: SettingId, settings: readonly Setting[]): MetadataRecord[] {
   const records = settings.map((setting): MetadataRecord => ({ ...setting, value: setting.value, type: 'config' }))
-  const { resourceType, resourceName: user } = resource
+  const user = resource.resourceName
   const removesUser =
-    resourceType === kinds.scramCredentials.type &&
+    isCredential(resource) &&
     settings.length > 0 &&
     settings.every(({ value }) => value === undefined) &&
     scramMechanismsOf(state.image, user).every((mechanism) => settings.some(({ key }) => key === mechanism))

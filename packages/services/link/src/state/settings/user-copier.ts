@@ -2,7 +2,9 @@ import { chunksOf, groupBy } from '@gregor/base'
 import { count, listText } from '@gregor/base/format'
 import { type ClientContext, type Cluster, unlessFailed } from '@gregor/client'
 import {
+  isCredential,
   isForeignSetting,
+  isQuota,
   kinds,
   type Link,
   scramMechanismsOf,
@@ -31,9 +33,6 @@ interface Found extends SourceUsers {
   readonly isGregor: boolean
   readonly quotas: readonly Setting[] | undefined
 }
-
-const isQuota = ({ resourceType }: SettingId): boolean => resourceType === kinds.quotas.type
-const isCredential = ({ resourceType }: SettingId): boolean => resourceType === kinds.scramCredentials.type
 
 /** Copies users and quotas. It changes and removes only those that it has created. */
 export class UserCopier implements Task {
