@@ -211,7 +211,7 @@ test('reports writes to the old source after a failover, until that cluster beco
   await until('the writes are reported', async () =>
     String(await b.call('/metrics')).includes('after_failover{link="dr"} 2\n')
   )
-  expect(await b.codes()).toEqual(['source-writes-after-failover'])
+  expect(await b.codes()).toEqual(['source-writes-after-failover', 'source-writes-after-failover'])
 
   await b.produce('in', 20)
   await b.commit('g2', 25)
