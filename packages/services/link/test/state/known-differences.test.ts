@@ -1,6 +1,6 @@
 import { setImmediate as nextTurn } from 'node:timers/promises'
 import { expect, test } from '@jest/globals'
-import type { Link, LinkChange } from '@gregor/metadata'
+import type { LinkChange } from '@gregor/metadata'
 import { ManualTime } from '../../../../../test/support/manual-time.ts'
 import type { LinkPorts } from '../../src/ports.ts'
 import { KnownDifferences } from '../../src/state/known-differences.ts'
@@ -13,7 +13,7 @@ const difference = (message: string, topic?: string): Problem => ({ code: 'other
 /** A link with one task, and a way to replace its manager. */
 function setUp() {
   const time = new ManualTime()
-  const stored = { link: linkWith() as Link, writes: 0 }
+  const stored = { link: linkWith(), writes: 0 }
   const change = async (request: LinkChange): Promise<void> => {
     if (request.kind === 'update-link') stored.link = { ...stored.link, ...request.fields }
     stored.writes++
