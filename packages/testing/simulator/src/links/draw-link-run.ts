@@ -92,6 +92,7 @@ function drawTopics(random: SeededRandom): Topic[] {
   return [
     topic('orders', 2),
     topic('results'),
+    topic('accounts', 3),
     ...(random.chance(0.6) ? [topic('compacted', 1, compaction)] : []),
     ...(random.chance(0.4) ? [topic('trimmed')] : []),
     ...(random.chance(0.25) ? [topic('unclean', 1, unclean, 2)] : []),

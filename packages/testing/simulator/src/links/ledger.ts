@@ -44,7 +44,7 @@ export class Ledger {
   readonly sent: Sent[] = []
   /** Element N is the switchover that ended term N. */
   readonly switches: Switch[] = []
-  /** The ids of the records that the consumer group has processed. */
+  /** The ids of the records that the consumer groups have processed. */
   readonly consumed = new Set<string>()
   /** The offsets that the groups have reached, formatted by `positionText`. */
   readonly positions = new Set<string>()

@@ -3,13 +3,13 @@ import { ErrorCode } from '@gregor/protocol'
 import { CreateTopicsApi } from '@gregor/protocol/messages/create-topics'
 
 export const LINK_NAME = 'standby'
-export const GROUPS = { consumer: 'readers', job: 'job' } as const
+export const GROUPS = { consumer: 'readers', job: 'job', auditor: 'auditors' } as const
 
 /**
- * Every run has an `orders` topic, and a `results` topic that a job derives from it. The other topics are named after
- * what happens to them at the source.
+ * Every run has an `orders` topic, a `results` topic that a job derives from it, and the `accounts` of a bank. The
+ * other topics are named after what happens to them at the source.
  */
-export type TopicName = 'orders' | 'results' | 'compacted' | 'trimmed' | 'unclean' | 'recreated'
+export type TopicName = 'orders' | 'results' | 'accounts' | 'compacted' | 'trimmed' | 'unclean' | 'recreated'
 
 export interface Topic {
   readonly name: TopicName

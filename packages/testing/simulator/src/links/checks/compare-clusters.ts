@@ -107,6 +107,7 @@ export async function checkAtEnd(scene: Scene, operator: Operator): Promise<void
   const missedTombstones = world.counts.has('incident tombstones-missed')
   const records = new FinalRecords(ledger, { logs: pairs.map(({ source }) => source), diverged, missedTombstones })
   records.checkProducers()
+  records.checkTransactions()
   records.checkGroups(world.draw.isJobTransactional)
   await checkRecreated(scene)
 }

@@ -49,6 +49,18 @@ export class FinalRecords {
       throw new Violation('K6', `${lost} was truncated from the mirror of unclean-0 without being saved`)
   }
 
+  /** K9: a reader gets all of a transaction or nothing, so the bank's balances add up. Compaction may hide a part. */
+  checkTransactions(): void {
+    const parts = this.#ledger.sent.filter(
+      ({ transaction, topic }) => transaction !== undefined && topic !== 'compacted'
+    )
+    for (const records of groupBy(parts, ({ transaction }) => transaction).values()) {
+      const [shown, hidden] = [true, false].map((wanted) => records.find(({ id }) => this.#visible.has(id) === wanted))
+      if (shown !== undefined && hidden !== undefined)
+        throw new Violation('K9', `${describe(shown)} is visible, but ${describe(hidden)} of its transaction is not`)
+    }
+  }
+
   /**
    * K5: each group has processed every record. An exactly-once job produces no duplicates, unless there was a failover.
    */
@@ -56,8 +68,9 @@ export class FinalRecords {
     const ledger = this.#ledger
     const visible = ledger.sent.filter(({ id }) => this.#visible.has(id))
     const results = groupBy(visible, ({ input }) => input)
+    const skipped = visible.find(({ id, topic }) => ['orders', 'accounts'].includes(topic) && !ledger.consumed.has(id))
+    if (skipped !== undefined) throw new Violation('K5', `a consumer group has skipped ${describe(skipped)}`)
     for (const sent of visible.filter(({ topic }) => topic === 'orders')) {
-      if (!ledger.consumed.has(sent.id)) throw new Violation('K5', `the consumer group has skipped ${describe(sent)}`)
       const count = results.get(sent.id)?.length ?? 0
       if (count === 0 || (count > 1 && isJobTransactional && ledger.isCleanSince(0)))
         throw new Violation('K5', `${describe(sent)} has ${count} results of the job`)

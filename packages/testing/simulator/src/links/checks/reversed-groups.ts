@@ -12,17 +12,17 @@ import { imageOf } from '../two-clusters.ts'
  * would skip the records that replaced them.
  */
 export async function checkReversedGroups({ world, ledger }: Scene, oldSource: SimCluster): Promise<void> {
-  const partitions = placesOf(world.draw.topics, 'orders')
-  const takeoverPoints = () => {
+  const partitions = placesOf(world.draw.topics, 'orders', 'accounts')
+  const takeoverPoints = (topic: string) => {
     const image = imageOf(oldSource)
-    const id = image?.topicByName('orders')?.id
+    const id = image?.topicByName(topic)?.id
     return id && image.mirrors.get(id)?.takeoverPoints
   }
   const check = async ({ cluster, pause }: ClientContext, group: string): Promise<void> => {
     const { errorCode, offsets } = await fetchCommitted(await cluster.coordinator(group, pause), group, { partitions })
     checked(errorCode, `the offsets of group ${group}`)
     for (const position of offsets) {
-      const point = takeoverPoints()?.[position.partition]?.offset ?? Infinity
+      const point = takeoverPoints(position.topic)?.[position.partition]?.offset ?? Infinity
       if (position.offset <= point || ledger.positions.has(positionText(ledger.term, group, position))) continue
       const kept = `offset ${position.offset} in ${partitionText(position)}, which was truncated at ${point}`
       throw new Violation('K5', `after the link was reversed, group ${group} has kept ${kept}`)

@@ -1,6 +1,7 @@
 import { checked, endOffsets } from '@gregor/client'
 import { DeleteRecordsApi } from '@gregor/protocol/messages/delete-records'
-import { placesOf } from '../topics.ts'
+import { GROUPS, placesOf } from '../topics.ts'
+import { teller } from './bank.ts'
 import { type Behavior, ClientLoop, type Scene } from './client-loop.ts'
 import { groupConsumer, job } from './consumers.ts'
 import { idempotentProducer, plainProducer, transactionalProducer } from './producers.ts'
@@ -20,9 +21,15 @@ export function startClients(scene: Scene, ambiguousId: number | undefined): Cli
     start('plain', plainProducer(scene, [orders[0]!, ...placesOf(topics, 'trimmed', 'unclean')])),
     start('idempotent', idempotentProducer(scene, keyed, ambiguousId))
   ]
-  const consumers = [start('consumer', groupConsumer(scene, orders)), start('job', job(scene, orders))]
+  const accounts = placesOf(topics, 'accounts')
+  const consumers = [
+    start('consumer', groupConsumer(scene, GROUPS.consumer, orders)),
+    start('auditor', groupConsumer(scene, GROUPS.auditor, accounts)),
+    start('job', job(scene, orders))
+  ]
   const others = [
     start('transactional', transactionalProducer(scene, keyed)),
+    ...['teller-1', 'teller-2'].map((name) => start(name, teller(scene, name, accounts))),
     ...placesOf(topics, 'trimmed').map(() => start('trimmer', trimmer(scene)))
   ]
   return { all: [...forwardable, ...consumers, ...others], forwardable, consumers }

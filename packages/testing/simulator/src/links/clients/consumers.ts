@@ -81,10 +81,10 @@ class GroupInput {
 }
 
 /** Simulates a consumer that is the only member of its group. */
-export function groupConsumer(scene: Scene, places: readonly KnownPartition[]): Behavior {
-  const input = new GroupInput(scene, GROUPS.consumer, places)
+export function groupConsumer(scene: Scene, group: string, places: readonly KnownPartition[]): Behavior {
+  const input = new GroupInput(scene, group, places)
   const member = { groupId: input.group, memberId: 'reader' }
-  const joining = { rebalanceTimeoutMs: 5_000, subscribedTopicNames: ['orders'], topicPartitions: [] }
+  const joining = { rebalanceTimeoutMs: 5_000, subscribedTopicNames: [places[0]!.topic], topicPartitions: [] }
   return async (session) => {
     let memberEpoch = 0
     const heartbeat = async (): Promise<void> => {
