@@ -33,7 +33,7 @@ describe.each(['postgres', 'mariadb'] as const)('%s', (engine) => {
     expect(first.storedOffset).toBe(1)
     await first.write(...rows(4))
     await expect(open('moved', {})).rejects.toThrow('Another cluster has taken over topic moved')
-    await first.write(...rows(5))
+    await (await open('moved', {}, here)).write(...rows(5))
     expect((await open('moved', {}, here)).storedOffset).toBe(3)
     const back = { atMs: failover.atMs + 60_000, offset: 2 }
     expect((await open('moved', {}, { takeovers: [failover, back], committed: { offset: 2 } })).storedOffset).toBe(2)
