@@ -59,6 +59,7 @@ export function createHandlerPorts(options: HandlerPortOptions) {
   const offsetsMarkers: OffsetsMarkers = {
     complete: ({ partition, ...end }) => ports.groups.endTransaction(partition, end)
   }
+  const topicCreator = createTopicCreator({ ...ports, settings: values, audit })
   return {
     ...ports,
     nodeId,
@@ -73,7 +74,7 @@ export function createHandlerPorts(options: HandlerPortOptions) {
     shares,
     recentlyFenced: new RecentlyFenced(ports),
     startingBrokers: new StartingBrokers({ ...ports, nodeId }),
-    topicCreator: createTopicCreator({ ...ports, settings: values, audit }),
+    topicCreator,
     streamsTopics: new StreamsTopics({ ...ports, settings: values, audit }),
     topicGuards: new TopicGuards(ports.metadata, values),
     producerIds: new ProducerIdManager(ports.controller, ports.metadata.image),
@@ -82,7 +83,7 @@ export function createHandlerPorts(options: HandlerPortOptions) {
     telemetry: new ClientTelemetry({ ...ports, software, settings: values }),
     verification: {
       ...ports,
-      verifier: createTransactionVerifier({ ...ports, timeoutMs: Math.min(timeoutMsMax, VERIFY_MS_MAX) }),
+      verifier: createTransactionVerifier({ ...ports, topicCreator, timeoutMs: Math.min(timeoutMsMax, VERIFY_MS_MAX) }),
       settings: values
     },
     writeTxnMarkers: createTxnMarkerWriter({ ...ports, timeoutMsMax, offsetsMarkers })

@@ -15,7 +15,9 @@ import {
   type AddPartitionsToTxnTopicResult
 } from '@gregor/protocol/messages/add-partitions-to-txn'
 import { coordinatorPartition } from '../groups/coordinator-partition.ts'
+import type { TopicCreator } from '../metadata/topic-creator.ts'
 import type { BrokerPort, MetadataSource, TransactionVerifier, TransactionWrite } from '../ports.ts'
+import { brokerConnection } from '../requests/request-context.ts'
 
 /** The newest version of AddPartitionsToTxn. Brokers use this version for requests to each other. */
 const ADD_PARTITIONS_VERSION = 5
@@ -33,6 +35,7 @@ export interface TransactionVerifierPorts {
   readonly scheduler: Scheduler
   readonly logger: Logger
   readonly timeoutMs: number
+  readonly topicCreator: TopicCreator
 }
 
 /** A transactional id's coordinator is the leader of its partition of __transaction_state. */
@@ -42,6 +45,10 @@ export function createTransactionVerifier(ports: TransactionVerifierPorts): Tran
     verify: async (write) => {
       const { adds, partitions, transactionalId: key } = write
       const at = { topic: internalTopics.transactionState, key }
+      // A producer that has moved here from another cluster writes before it looks for a coordinator, and would retry
+      // for ever if nothing created the topic.
+      if (ports.metadata.image.topicByName(at.topic) === undefined)
+        await ports.topicCreator.create([at.topic], { connection: brokerConnection, clientId: '' })
       const coordinator = coordinatorPartition(ports.metadata.image, at)?.leader ?? NO_BROKER
       if (coordinator === NO_BROKER) return partitions.map(() => clientCode(ErrorCode.COORDINATOR_NOT_AVAILABLE, adds))
       let queries = coordinators.get(coordinator)

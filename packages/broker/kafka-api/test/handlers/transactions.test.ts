@@ -213,6 +213,15 @@ describe('a transaction whose partitions are added by the leaders (Produce v12)'
     expect(transactions.questions).toBe(1)
   })
 
+  test("creates the coordinators' topic for a producer that comes from another cluster", async () => {
+    const transactions = new Transactions()
+    const producer = await transactions.init()
+    const { cluster } = transactions.harness
+    cluster.removeTopic(cluster.image.topicByName('__transaction_state')!.id)
+    await transactions.produce(producer, 0, { version: 12 })
+    expect(cluster.image.topicByName('__transaction_state')).toBeDefined()
+  })
+
   test('returns a retriable error if the coordinator is unavailable', async () => {
     const transactions = new Transactions()
     const producer = await transactions.init()

@@ -42,7 +42,7 @@ function verifying(): { readonly coordinators: Coordinators; readonly verify: (i
   const coordinators = new Coordinators()
   const time = new ManualTime()
   const ports = { metadata, brokers: coordinators, clock: time, scheduler: time, logger: silentLogger, timeoutMs: 1000 }
-  const verifier = createTransactionVerifier(ports)
+  const verifier = createTransactionVerifier({ ...ports, topicCreator: { create: async () => new Map() } })
   const write = (transactionalId: string, partition: number): TransactionWrite => ({
     transactionalId,
     producerId: ProducerId(7),
