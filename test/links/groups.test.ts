@@ -110,9 +110,11 @@ beforeAll(async () => {
   ;[a, b] = await Promise.all([start(), start()])
   await a.admin.createTopics({ topics: topics.map((topic) => ({ topic, numPartitions: 1 })), timeout })
   for (const topic of topics) await a.produce(topic, 10)
-  expect(await b.link('', { name: 'dr', bootstrap: [a.processes.bootstrap], copiesAcls: false })).toMatchObject({
-    link: 'dr'
-  })
+  expect(await b.link('', { name: 'dr', topics, bootstrap: [a.processes.bootstrap], copiesAcls: false })).toMatchObject(
+    {
+      link: 'dr'
+    }
+  )
 })
 
 afterAll(async () => {
@@ -148,9 +150,15 @@ test('the commits of a test are replaced once the source commits, or while it ha
   await tester.commit(9)
   await rounds()
   expect(await b.offset('tester', 'tested')).toBe(9)
-  expect((await b.status()).differences).toEqual([naming('group-on-both-sides', 'tested-0 (9 here, 3 at the source)')])
+  // So far, the source's member may be the session of a consumer that has moved.
+  expect((await b.status()).differences).toEqual([])
+  await real.commit(4)
+  await rounds()
+  await tester.commit(9)
+  await rounds()
+  expect((await b.status()).differences).toEqual([naming('group-on-both-sides', 'tested-0 (9 here, 4 at the source)')])
   await tester.leave()
-  await b.reaches('tester', 'tested', 3)
+  await b.reaches('tester', 'tested', 4)
   await real.leave()
   expect(await b.status()).toMatchObject({ localGroups: [], differences: [] })
 })
@@ -221,6 +229,29 @@ test('a group is copied on a quick way back, although a member was still there',
   expect(await a.link('/dr/promote', { topics: ['back'] })).toMatchObject({ topics: ['back'] })
   await straggler.leave()
   expect(await a.offset('returner', 'back')).toBe(8)
+})
+
+test('with forwarding, a group that has moved keeps its offsets while it is stopped and its old session lingers', async () => {
+  const [topic, name] = ['migrated', 'live']
+  await a.admin.createTopics({ topics: [{ topic, numPartitions: 1 }], timeout })
+  await a.produce(topic, 10)
+  const settings = { topics: [topic], bootstrap: [a.processes.bootstrap], copiesAcls: false, forwardsWrites: true }
+  expect(await b.link('', { name, ...settings })).toMatchObject({ link: name })
+  const lingering = await a.join('migrant', topic)
+  await lingering.commit(2)
+  await b.reaches('migrant', topic, 2)
+  await copied('trial', topic, 2)
+  for (const group of ['migrant', 'trial']) await b.readUpTo(group, topic, 8)
+  await copied('trial', topic, 3)
+  expect(await b.link(`/${name}/verify`, {})).toMatchObject({ differences: [] })
+  expect(await b.link(`/${name}/promote`, {})).toMatchObject({
+    warnings: [
+      naming('groups-moved', ': migrant in migrated-0 (8 here, 2 at the source)'),
+      naming('groups-at-source', 'migrant')
+    ]
+  })
+  await lingering.leave()
+  expect([await b.offset('migrant', topic), await b.offset('trial', topic)]).toEqual([8, 3])
 })
 
 test("a failover undoes a test's commits, with a manager that has never reached the source", async () => {

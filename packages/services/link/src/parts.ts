@@ -42,5 +42,10 @@ export interface StateCopier extends LinkPart {
   /** Also refreshes the report. */
   compare(link: string, source: ClientContext, topics: ReadonlySet<string>): Promise<StateComparison>
   /** Decides which offsets the groups go on from, just before mirrors become writable at `ends`. Returns warnings. */
-  handOverGroups(link: string, ends: readonly FetchPosition[], dryRun: boolean): Promise<LinkProblem[]>
+  handOverGroups(link: string, ends: readonly FetchPosition[], options: HandOverOptions): Promise<LinkProblem[]>
+}
+
+export interface HandOverOptions {
+  readonly isPromotion: boolean
+  readonly dryRun: boolean
 }

@@ -34,17 +34,19 @@ export async function tryHandOver(
   const late = wait(context, FAILOVER_WAIT_MS).then(() => {
     throw new KafkaError('a coordinator did not respond')
   })
-  return Promise.race([context.state.handOverGroups(link, ends, dryRun), late]).catch((error: unknown) => {
-    if (!(error instanceof KafkaError)) throw error
-    const message = `groups that have committed offsets in this cluster may skip records, because not all groups could be checked: ${error.message}`
-    return [
-      problem(
-        'groups-unchecked',
-        message,
-        'Check the offsets of the groups that have read the mirrors, with `gregor groups describe`.'
-      )
-    ]
-  })
+  return Promise.race([context.state.handOverGroups(link, ends, { isPromotion: false, dryRun }), late]).catch(
+    (error: unknown) => {
+      if (!(error instanceof KafkaError)) throw error
+      const message = `groups that have committed offsets in this cluster may skip records, because not all groups could be checked: ${error.message}`
+      return [
+        problem(
+          'groups-unchecked',
+          message,
+          'Check the offsets of the groups that have read the mirrors, with `gregor groups describe`.'
+        )
+      ]
+    }
+  )
 }
 
 /** Names the groups whose members still read the topics at the source. */

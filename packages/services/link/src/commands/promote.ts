@@ -307,7 +307,8 @@ async function close(promotion: Checked, command: Command, deadlineMs: number, t
 
 /** This can move offsets back, so it comes after every check that may refuse the promotion. */
 async function handOver({ context, link, mirrors, warnings }: Checked, reports: Reports, dryRun: boolean) {
-  warnings.push(...(await context.state.handOverGroups(link.name, handOverAt(context, mirrors, reports), dryRun)))
+  const ends = handOverAt(context, mirrors, reports)
+  warnings.push(...(await context.state.handOverGroups(link.name, ends, { isPromotion: true, dryRun })))
 }
 
 async function requireReports(promotion: Promotion, test: (report: PartitionReport) => boolean): Promise<Reports> {

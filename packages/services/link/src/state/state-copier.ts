@@ -1,6 +1,6 @@
 import { type ClientContext, type FetchPosition, KafkaError } from '@gregor/client'
 import { kinds, linkManagerOf, type LinkProblem, type MetadataDelta } from '@gregor/metadata'
-import type { LinkContext, StateCopier } from '../parts.ts'
+import type { HandOverOptions, LinkContext, StateCopier } from '../parts.ts'
 import type { SyncReport } from '../reports.ts'
 import type { StateComparison } from '../verify/compare-state.ts'
 import { LinkSync } from './link-sync.ts'
@@ -45,8 +45,8 @@ export class LinkStateCopier implements StateCopier {
     return sync.compare({ link, source, topics })
   }
 
-  async handOverGroups(name: string, ends: readonly FetchPosition[], dryRun: boolean): Promise<LinkProblem[]> {
-    return handOverGroups(this.#context, this.#managed(name).link, ends, dryRun)
+  async handOverGroups(name: string, ends: readonly FetchPosition[], options: HandOverOptions): Promise<LinkProblem[]> {
+    return handOverGroups(this.#context, this.#managed(name).link, ends, options)
   }
 
   #managed(name: string) {

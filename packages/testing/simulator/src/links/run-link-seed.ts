@@ -96,7 +96,9 @@ class LinkRun {
   async #switch(kind: SwitchKind, clients: Clients): Promise<void> {
     const { world } = this.#scene
     const operator = this.#operator
-    const isTested = kind === 'promote' && world.random.chance(0.4)
+    // The first link may forward writes, and then takes every commit at the standby for that of a group that has moved.
+    const isMigration = world.draw.forwardsWrites && this.#scene.ledger.term === 0
+    const isTested = kind === 'promote' && world.random.chance(0.4) && !isMigration
     // Without faults, because a commit that the network delays beyond the promotion would be a real one.
     if (isTested) await this.#calmly('the test at the standby', () => testAtStandby(this.#scene, operator.standby))
     await this.#step(kind, async () => {

@@ -1,6 +1,6 @@
 import { chunksOf, groupBy } from '@gregor/base'
 import { atBrokers, checked, partitionText } from '@gregor/client'
-import { copyOf, type HeldOffset, linkMemberId, type MarkedOffset, NO_OFFSET } from '@gregor/metadata'
+import { copyOf, type HeldOffset, type Link, linkMemberId, type MarkedOffset, NO_OFFSET } from '@gregor/metadata'
 import { ErrorCode } from '@gregor/protocol'
 import { OffsetFetchApi } from '@gregor/protocol/messages/offset-fetch'
 import type { LinkPorts } from '../../ports.ts'
@@ -47,6 +47,9 @@ export async function readHeldOffsets(
 
 export const noOffset: MarkedOffset = { offset: NO_OFFSET, leaderEpoch: -1, metadata: '' }
 
+export const bothOffsets = ({ offset, mark }: HeldOffset): string =>
+  `${offset} here, ${mark!.offset < 0 ? 'none' : mark!.offset} at the source`
+
 /** Returns the offsets that were committed here last, and differ from those of a group that the source has too. */
 export function contestedAmong(offsets: Iterable<HeldOffset>): HeldOffset[] {
   return [...groupBy([...offsets], ({ topic }) => topic).values()]
@@ -56,11 +59,19 @@ export function contestedAmong(offsets: Iterable<HeldOffset>): HeldOffset[] {
 }
 
 /**
- * Returns the offsets that must change before their mirrors become writable. A test and a consumer that has moved look
- * the same once their members have left. Only the lower offset is safe in both cases.
+ * A test and a consumer that has moved look the same once their members have left. Clients move before the promotion
+ * only if the link forwards writes, so such a link takes every commit here for a real one.
  */
-export function handedOver(offsets: readonly HeldOffset[]): HeldOffset[] {
+export const expectsMovedGroups = ({ forwardsWrites }: Link): boolean => forwardsWrites
+
+/**
+ * Returns the offsets that must change before their mirrors become writable. Unless `keepsOwn`, a group without members
+ * gets the lower offset, which is safe after a test too.
+ */
+export function handedOver(offsets: readonly HeldOffset[], keepsOwn: boolean): HeldOffset[] {
   const waiting = offsets.filter(({ offset, mark }) => mark?.isOwn === false && offset !== mark.offset)
-  const ahead = contestedAmong(offsets).filter(({ offset, mark, isRead }) => !isRead && offset > mark!.offset)
+  const ahead = contestedAmong(keepsOwn ? [] : offsets).filter(
+    ({ offset, mark, isRead }) => !isRead && offset > mark!.offset
+  )
   return [...waiting, ...ahead].map((held) => ({ ...held, ...(copyOf({ ...noOffset, ...held.mark }) ?? noOffset) }))
 }

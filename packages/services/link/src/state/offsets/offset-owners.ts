@@ -5,7 +5,14 @@ import type { LinkPorts } from '../../ports.ts'
 import { groupMatcher } from '../select-topics.ts'
 import { forEachConcurrently, locally, mirrorTopics, type Problem, type Round, someOf } from '../task.ts'
 import { confirmDeleted } from './deleted-offsets.ts'
-import { contestedAmong, type HeldGroups, noOffset, readHeldOffsets } from './held-offsets.ts'
+import {
+  bothOffsets,
+  contestedAmong,
+  expectsMovedGroups,
+  type HeldGroups,
+  noOffset,
+  readHeldOffsets
+} from './held-offsets.ts'
 import { atCoordinators, commitAsLink } from './local-groups.ts'
 import type { GroupOffsets } from './read-offsets.ts'
 import { type ReadTopics, readersAt } from './source-readers.ts'
@@ -27,6 +34,12 @@ export class OffsetOwners {
   #readers: ReadonlyMap<string, ReadTopics> = new Map()
   /** The groups that a coordinator of release 0.3.0 has rejected, with their topics. */
   readonly #rejected = new Map<string, ReadonlySet<string>>()
+  /**
+   * For each group with members at the source, the topics to which it has committed there since it has committed here.
+   * Members alone prove nothing, because the session of one that has moved lingers at the source.
+   */
+  readonly #active = new Map<string, Set<string>>()
+  #expectsMoved = false
   readonly #deletedMs = new Map<string, number>()
   readonly #hiddenMs = new Map<string, number>()
 
@@ -44,6 +57,7 @@ export class OffsetOwners {
     if (held.missing.length === 0)
       for (const group of this.#rejected.keys()) if (!held.unmarked.has(group)) this.#rejected.delete(group)
     this.#held = held
+    this.#expectsMoved = expectsMovedGroups(link)
   }
 
   /**
@@ -55,11 +69,13 @@ export class OffsetOwners {
     if (this.#deletedMs.size > 0)
       for (const { group, offsets } of groups.values())
         for (const offset of offsets) this.#deletedMs.delete(keyOf(group, offset))
-    const own = new Set([...this.#held.groups.keys()].filter((group) => this.#inMirrors(link.name, group).some(isOwn)))
+    const isOwned = (group: string): boolean => this.#inMirrors(link.name, group).some(isOwn)
+    const own = new Set([...this.#held.groups.keys()].filter((group) => this.#active.has(group) || isOwned(group)))
     const found = own.size === 0 ? undefined : await readersAt(source.cluster, (group) => own.has(group))
     this.#readers = found?.readers ?? new Map()
     const [failure] = [...this.#held.missing, ...(found?.missing ?? [])]
     if (finalTopics !== undefined && failure !== undefined) throw new KafkaError(failure, { retriable: true })
+    if (failure === undefined) this.#noteActive(link.name, groups)
     if (isListed) await this.#followDeletions(round, groups)
   }
 
@@ -76,7 +92,7 @@ export class OffsetOwners {
 
   async store(coordinator: Connection, found: GroupOffsets): Promise<void> {
     const { group } = found
-    for (const [isReclaimed, offsets] of groupBy(found.offsets, ({ topic }) => this.#isReadAtSource(group, topic))) {
+    for (const [isReclaimed, offsets] of groupBy(found.offsets, ({ topic }) => this.#isReclaimed(group, topic))) {
       if (!(await commitAsLink(coordinator, { ...found, offsets }, isReclaimed ? 'reclaim' : 'copy')))
         return void this.#rejected.set(group, new Set(found.offsets.map(({ topic }) => topic)))
       const held = this.#held.groups.get(group) ?? new Map<string, HeldOffset>()
@@ -97,17 +113,33 @@ export class OffsetOwners {
   isCopied = (link: string, group: string): boolean =>
     this.#inMirrors(link, group).some(({ isRead, mark }) => !isRead && mark?.isOwn === false)
 
-  differences({ name }: Link): Problem[] {
+  differences(link: Link): Problem[] {
     const contested = [...this.#held.groups.keys()].flatMap((group) =>
-      [...groupBy(contestedAmong(this.#inMirrors(name, group)), ({ topic }) => topic)].flatMap(([topic, offsets]) => {
-        if (!offsets[0]!.isRead) return unclear(group, topic, offsets)
-        return this.#isReadAtSource(group, topic) ? onBothSides(group, topic, offsets) : []
-      })
+      [...groupBy(contestedAmong(this.#inMirrors(link.name, group)), ({ topic }) => topic)].flatMap(
+        ([topic, offsets]) => {
+          if (!offsets[0]!.isRead) return expectsMovedGroups(link) ? [] : unclear(group, topic, offsets)
+          const isOnBothSides = this.#isReadAtSource(group, topic) && this.#active.get(group)?.has(topic) === true
+          return isOnBothSides ? onBothSides(group, topic, offsets) : []
+        }
+      )
     )
     const rejected = [...this.#rejected].flatMap(([group, topics]) =>
       Array.from(topics, (topic) => notCopied(group, topic))
     )
     return [...contested, ...rejected]
+  }
+
+  #noteActive(link: string, groups: ReadonlyMap<string, GroupOffsets>): void {
+    for (const group of this.#active.keys())
+      if (!this.#readers.has(group) || !this.#inMirrors(link, group).some(({ isRead }) => isRead))
+        this.#active.delete(group)
+    for (const group of this.#readers.keys())
+      for (const committed of groups.get(group)?.offsets ?? []) {
+        const here = this.#held.groups.get(group)?.get(partitionText(committed))
+        const isOvertaken =
+          here?.isRead === true && isOwn(here) && this.#follow(group, here, committed)?.mark?.isOwn === false
+        if (isOvertaken) this.#active.set(group, (this.#active.get(group) ?? new Set<string>()).add(committed.topic))
+      }
   }
 
   async #followDeletions({ link, source, finalTopics }: Round, groups: ReadonlyMap<string, GroupOffsets>) {
@@ -141,8 +173,13 @@ export class OffsetOwners {
   }
 
   #follow(group: string, here: HeldOffset | undefined, source: Offset): MarkedOffset | undefined {
-    const isReadAtSource = this.#isReadAtSource(group, source.topic)
+    const isReadAtSource = this.#isReclaimed(group, source.topic)
     return followSource(here, source, { isRead: here?.isRead ?? false, isReadAtSource })
+  }
+
+  /** A lingering session must not take back the offsets of a group that has moved, and is restarting. */
+  #isReclaimed(group: string, topic: string): boolean {
+    return !this.#expectsMoved && this.#isReadAtSource(group, topic)
   }
 
   #isReadAtSource(group: string, topic: string): boolean {
@@ -164,18 +201,13 @@ const isOwn = ({ mark }: HeldOffset): boolean => mark?.isOwn === true
 
 const keyOf = (group: string, place: Offset): string => `${partitionText(place)} ${group}`
 
-const bothOffsets = (offsets: readonly HeldOffset[]): string =>
-  someOf(
-    offsets.map(
-      (held) =>
-        `${partitionText(held)} (${held.offset} here, ${held.mark!.offset < 0 ? 'none' : held.mark!.offset} at the source)`
-    )
-  )
+const listOf = (offsets: readonly HeldOffset[]): string =>
+  someOf(offsets.map((held) => `${partitionText(held)} (${bothOffsets(held)})`))
 
 const unclear = (group: string, topic: string, offsets: readonly HeldOffset[]): Problem => ({
   code: 'group-offsets-differ',
   topic,
-  message: `Group ${group} has committed its own offsets in this cluster, but has no members for them now: ${bothOffsets(offsets)}. A change of sides keeps the lower offset.`,
+  message: `Group ${group} has committed its own offsets in this cluster, but has no members for them now: ${listOf(offsets)}. A change of sides keeps the lower offset.`,
   nextStep:
     'If the group has moved here, start its consumers, or delete the group at the source. If this was a test, delete the group in this cluster, and the link copies it again.'
 })
@@ -183,7 +215,7 @@ const unclear = (group: string, topic: string, offsets: readonly HeldOffset[]): 
 const onBothSides = (group: string, topic: string, offsets: readonly HeldOffset[]): Problem => ({
   code: 'group-on-both-sides',
   topic,
-  message: `Group ${group} has members in both clusters: ${bothOffsets(offsets)}. A change of sides keeps this cluster's offsets.`,
+  message: `Group ${group} commits in both clusters: ${listOf(offsets)}. A change of sides keeps this cluster's offsets.`,
   nextStep: 'Stop its consumers in one of the clusters. A member that was killed counts until its session has expired.'
 })
 
