@@ -131,8 +131,18 @@ async function restart(cluster: TestCluster): Promise<void> {
 
 test('with forwarding, a matching topic is created at the source or not at all', async () => {
   await link('fwd', ['fwd-old'], { forwardsWrites: true })
-  const refused = await callOperation(target, 'topics create', { topic: 'fwd-explicit' })
+  const refused = await callOperation(target, 'topics create', {
+    topic: 'fwd-placed',
+    assignments: [{ partition: 0, brokers: [1] }]
+  })
   expect([refused.status >= 400, refused.text]).toEqual([true, expect.stringContaining('matches link fwd')])
+  await call(target, 'topics create', { topic: 'fwd-placed', dryRun: true })
+  const tooWide = await callOperation(target, 'topics create', { topic: 'fwd-placed', replicationFactor: 2 })
+  expect(tooWide.text).toContain('INVALID_REPLICATION_FACTOR')
+  expect(await call(target, 'topics create', { topic: 'fwd-explicit', partitions: 2 })).toMatchObject({
+    topic: { partitions: 2 }
+  })
+  expect(await statesOf('fwd')).toEqual(['fwd-explicit copying', 'fwd-old copying'])
   const growth = { topics: [{ name: 'fwd-old', count: 2, assignments: null }], timeoutMs: 5000, validateOnly: false }
   const { results } = await withCluster(target, (cluster) => cluster.request(CreatePartitionsApi, growth))
   expect(results[0]!.errorCode).toBe(ErrorCode.POLICY_VIOLATION)
@@ -141,7 +151,7 @@ test('with forwarding, a matching topic is created at the source or not at all',
   await write(source, 'fwd-new', ['stayed'])
   await call(target, 'link promote', { name: 'fwd' })
   for (const site of [source, target]) expect(await committed(site, 'fwd-new')).toEqual(['moved', 'stayed'])
-  await call(target, 'topics create', { topic: 'fwd-explicit' })
+  await call(target, 'topics create', { topic: 'fwd-placed' })
 })
 
 test('a deleted topic leaves the link healthy, and a promotion says what becomes of its mirror', async () => {

@@ -13,6 +13,7 @@ import type {
 import type { GroupCoordinator, ShareStates, TransactionCoordinator } from '@gregor/coordinator'
 import type { MetadataDelta, MetadataImage } from '@gregor/metadata'
 import type { Api, RecordsFault } from '@gregor/protocol'
+import type { CreatableTopicInput, CreatableTopicResultInput } from '@gregor/protocol/messages/create-topics'
 import type { ForwardWrites, Replicas } from '@gregor/replication'
 import type { ClientConnection } from './requests/request-context.ts'
 
@@ -211,14 +212,19 @@ export interface BrokerPorts {
   readonly controller: AdminForwarder & ProducerIdAllocator
 }
 
-/**
- * Returns the new topics that only the source of a link may create. If they are created on first use, it also asks
- * that source to create them.
- */
-export type LinkedTopics = (
-  names: readonly string[],
-  options: { readonly isAutomatic: boolean }
-) => Promise<readonly { readonly name: string; readonly reason: string; readonly isCreated: boolean }[]>
+/** Passes the new topics that only the source of a link may create on to that source, and returns their results. */
+export type LinkedTopics = (creation: {
+  readonly topics: readonly CreatableTopicInput[]
+  readonly timeoutMs: number
+  readonly validateOnly?: boolean | undefined
+  readonly isAutomatic?: boolean | undefined
+}) => Promise<
+  readonly (CreatableTopicResultInput & {
+    readonly name: string
+    readonly errorCode: number
+    readonly errorMessage: string | null
+  })[]
+>
 
 /** Runs a call that a link makes to its source, with the permissions of the link's user. The input is JSON. */
 export type AnswerLink = (

@@ -114,7 +114,7 @@ export class Links {
 
   readonly forwardWrites: ForwardWrites = (request) => this.#forwarder.forward(request)
 
-  readonly linkedTopics: Forwarder['claimTopics'] = (names, options) => this.#forwarder.claimTopics(names, options)
+  readonly linkedTopics: Forwarder['claimTopics'] = (creation) => this.#forwarder.claimTopics(creation)
 
   /** Runs a command on the broker that manages links. */
   async run<Kind extends CommandKind>(command: LinkCommand<Kind> & { readonly kind: Kind }): Promise<LinkResult<Kind>> {

@@ -5,9 +5,8 @@ import {
   type CreateTopicsRequest,
   type CreateTopicsResponseInput
 } from '@gregor/protocol/messages/create-topics'
-import { splitItems } from '../access/access.ts'
 import { topicServes } from '../metadata/await-image.ts'
-import { hasForwardingLink, refuseLinkedTopics } from '../metadata/linked-topics.ts'
+import { createLinkedTopics, hasForwardingLink } from '../metadata/linked-topics.ts'
 import { logConfigWarnings } from '../configs/config-warnings.ts'
 import { forwardChange, type ForwardChangePorts } from '../requests/forward-change.ts'
 import { serve } from '../requests/api-registry.ts'
@@ -23,19 +22,19 @@ type Ports = ForwardChangePorts & PortsOf<'logger' | 'linkedTopics'>
  * Behavior:
  * - The request is forwarded to the active controller. This broker then waits, up to the request's timeout, until its
  *   own metadata has the topics. Other brokers may still return retriable errors for them.
- * - A topic that matches a link that forwards writes is rejected with POLICY_VIOLATION. Create it at the link's source.
+ * - A topic that matches a link that forwards writes is created at the link's source, and this broker waits for its
+ *   mirror. Such a topic cannot have a replica assignment.
  *
  * Version notes:
  * - v4: -1 for the default partitions and replicas (KIP-464); v5: resulting configs (KIP-525); v7: topic ids
  */
 export const createTopicsHandler = serve(CreateTopicsApi, (ports: Ports) => ({
   handle: async (request, context) => {
-    const proceed = (allowed: CreateTopicsRequest) => createTopics(ports, allowed, context)
-    if (!hasForwardingLink(ports)) return proceed(request)
-    const names = request.topics.map(({ name }) => name)
-    const failures = await refuseLinkedTopics(ports, names)
-    const call = { request, proceed, refuse: (failure: Failure, refused = request) => failAll(failure, refused) }
-    return splitItems(call, { items: 'topics', answers: 'topics' }, ({ name }) => failures.get(name))
+    if (!hasForwardingLink(ports)) return createTopics(ports, request, context)
+    const linked = await createLinkedTopics(ports, request)
+    const own = request.topics.filter(({ name }) => !linked.has(name))
+    const response = own.length === 0 ? undefined : await createTopics(ports, { ...request, topics: own }, context)
+    return { ...response, topics: [...(response?.topics ?? []), ...linked.values()] }
   },
   failed: failAll,
   errorCodes: ({ topics }) => topics.map(({ errorCode }) => errorCode)

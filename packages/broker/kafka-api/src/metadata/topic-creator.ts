@@ -1,4 +1,3 @@
-import type { Scheduler } from '@gregor/base'
 import type { BrokerConfigValues } from '@gregor/config'
 import { internalTopics, topicNameProblem } from '@gregor/metadata'
 import { ErrorCode, errorInfo, ProtocolError } from '@gregor/protocol'
@@ -10,7 +9,7 @@ import type { Failure } from '../requests/handler.ts'
 import type { RequestContext } from '../requests/request-context.ts'
 import { shareGroupStateSpec } from '../share-state/state-topic.ts'
 import { awaitImage, topicServes } from './await-image.ts'
-import { hasForwardingLink, type LinkedTopicPorts, refuseLinkedTopics } from './linked-topics.ts'
+import { createLinkedTopics, hasForwardingLink, type LinkedTopicPorts } from './linked-topics.ts'
 
 /** The maximum number of topics that are created at the same time. The rest are created when the client retries. */
 const CREATIONS_MAX = 1000
@@ -43,7 +42,6 @@ export async function ensureInternalTopic(
 
 export interface TopicCreationPorts extends LinkedTopicPorts {
   readonly controller: AdminForwarder
-  readonly scheduler: Scheduler
   readonly settings: BrokerConfigValues
   /** Undefined if this instance creates topics only on the broker's own behalf. */
   readonly audit?: AuditLog
@@ -113,8 +111,15 @@ export async function createTopicsFor(
   try {
     // The broker's own topics, such as the audit log, always belong to this cluster.
     const isClaimable = ports.audit !== undefined && hasForwardingLink(ports)
-    const failures = isClaimable ? await refuseLinkedTopics(ports, names, { isAutomatic }) : new Map<string, Failure>()
-    const topics = wanted.filter(({ name }) => !failures.has(name))
+    const creation = { topics: wanted, timeoutMs: LEADER_WAIT_MS, isAutomatic }
+    const linked = isClaimable ? await createLinkedTopics(ports, creation) : undefined
+    const failures = new Map<string, Failure>()
+    for (const { name, errorCode, errorMessage } of linked?.values() ?? []) {
+      if (isAutomatic !== true) report(name, errorCode)
+      if (errorCode !== ErrorCode.NONE && errorCode !== ErrorCode.TOPIC_ALREADY_EXISTS)
+        failures.set(name, { errorCode, errorMessage: errorMessage ?? errorInfo(errorCode).message })
+    }
+    const topics = wanted.filter(({ name }) => linked?.has(name) !== true)
     if (topics.length === 0) return failures
     const options = { timeoutMs, from: forwardedFrom(user) }
     const response = await ports.controller.forward(

@@ -1,6 +1,6 @@
-import { groupBy, within } from '@gregor/base'
+import { groupBy, within, ZERO_TOPIC_ID } from '@gregor/base'
 import { partitionText, unlessFailed } from '@gregor/client'
-import { forwardingOf, mirrorsOf } from '@gregor/metadata'
+import { forwardingOf, type Link, mirrorsOf } from '@gregor/metadata'
 import {
   attributesOf,
   BATCH_HEADER_BYTES,
@@ -15,7 +15,7 @@ import type { LinkPart } from '../parts.ts'
 import type { LinkPorts } from '../ports.ts'
 import type { PartitionReport } from '../reports.ts'
 import { hasSameSource } from '../source.ts'
-import { creationRefusal, linkOwningName } from './new-topics.ts'
+import { creationFailure, type CreationResult, linkOwningName, type TopicCreation } from './new-topics.ts'
 import { failure } from './outcomes.ts'
 import { ProducerGate } from './producer-gate.ts'
 import { SourceWriter } from './source-writer.ts'
@@ -65,26 +65,58 @@ export class Forwarder implements LinkPart {
     return outcomes
   }
 
-  /** Returns the new topics that only a source may create. If `isAutomatic`, asks the source to create them. */
-  async claimTopics(names: readonly string[], { isAutomatic }: { readonly isAutomatic: boolean }) {
+  /** Asks the sources to create the new topics that match their links. Returns a result for each of those topics. */
+  async claimTopics(creation: TopicCreation): Promise<CreationResult[]> {
+    const claimed = groupBy(creation.topics, ({ name }) => linkOwningName(this.#ports.image, name))
+    const results = Array.from(claimed, ([link, topics]) =>
+      link === undefined ? Promise.resolve([]) : this.#createAtSource(link, { ...creation, topics })
+    )
+    return (await Promise.all(results)).flat()
+  }
+
+  async #createAtSource(link: Link, creation: TopicCreation): Promise<CreationResult[]> {
     const { image, scheduler } = this.#ports
-    const claimed = names.flatMap((name) => {
-      const link = linkOwningName(image, name)
-      return link === undefined ? [] : { name, link }
-    })
-    const created = new Set<string>()
-    for (const [link, topics] of groupBy(isAutomatic ? claimed : [], (one) => one.link.name)) {
-      // A promotion would leave the new topic behind. The client asks again.
-      if (mirrorsOf(image, link).some(({ state }) => state === 'promoting' || state === 'closing')) continue
-      if (this.#isStopped || image.links.get(link) === undefined) continue
-      const creating = unlessFailed(this.#writerOf(link).createOnFirstUse(topics.map(({ name }) => name)))
-      for (const name of (await within(scheduler, CREATION_MS, creating)) ?? []) created.add(name)
-    }
-    return claimed.map(({ name, link }) => ({
+    const failed = (name: string, errorCode: number, reason: string): CreationResult => ({
       name,
-      reason: creationRefusal(link, name),
-      isCreated: created.has(name)
-    }))
+      topicId: ZERO_TOPIC_ID,
+      configs: [],
+      errorCode,
+      errorMessage: creationFailure(link, name, reason)
+    })
+    // A promotion would leave the new topic behind.
+    const isClosing =
+      this.#isStopped || mirrorsOf(image, link.name).some(({ state }) => state === 'promoting' || state === 'closing')
+    const names = creation.topics.map(({ name }) => name)
+    if (creation.isAutomatic === true) {
+      const creating = isClosing ? undefined : unlessFailed(this.#writerOf(link.name).createOnFirstUse(names))
+      const created = (creating && (await within(scheduler, CREATION_MS, creating))) ?? []
+      // A client keeps asking for a topic that is created on first use, until its mirror exists.
+      return names.map((name) =>
+        created.includes(name)
+          ? failed(name, ErrorCode.LEADER_NOT_AVAILABLE, 'it has done so')
+          : failed(name, ErrorCode.UNKNOWN_TOPIC_OR_PARTITION, 'it has not done so')
+      )
+    }
+    const topics = creation.topics.filter(({ assignments = [] }) => assignments.length === 0)
+    const isAsked = !isClosing && topics.length > 0
+    const results = isAsked ? await unlessFailed(this.#writerOf(link.name).create({ ...creation, topics })) : []
+    const resultOf = new Map(results?.map((result) => [result.name, result]))
+    return creation.topics.map(({ name, assignments = [] }) => {
+      if (assignments.length > 0)
+        return failed(name, ErrorCode.POLICY_VIOLATION, "the request assigns replicas to this cluster's brokers")
+      const result = resultOf.get(name)
+      if (result === undefined)
+        return failed(
+          name,
+          ErrorCode.REQUEST_TIMED_OUT,
+          isClosing ? 'try again after the promotion' : 'it did not respond'
+        )
+      const { errorCode, errorMessage } = result
+      if (errorCode === ErrorCode.NONE || errorCode === ErrorCode.TOPIC_ALREADY_EXISTS) return result
+      const isDenied = errorCode === ErrorCode.TOPIC_AUTHORIZATION_FAILED
+      const reason = isDenied ? "the link's user lacks Create there" : (errorMessage ?? errorInfo(errorCode).message)
+      return failed(name, errorCode, reason.replace(/\.$/, ''))
+    })
   }
 
   /**

@@ -2,10 +2,12 @@ import { groupBy, ZERO_TOPIC_ID } from '@gregor/base'
 import { byTopic, checked, type Connection, KafkaError, partitionText } from '@gregor/client'
 import type { Link } from '@gregor/metadata'
 import { ErrorCode, errorInfo, lastOffsetDeltaOf } from '@gregor/protocol'
+import { CreateTopicsApi } from '@gregor/protocol/messages/create-topics'
 import { MetadataApi } from '@gregor/protocol/messages/metadata'
 import { ProduceApi } from '@gregor/protocol/messages/produce'
 import type { LinkPorts } from '../ports.ts'
 import { openSource, type Source, sourceProblem } from '../source.ts'
+import type { CreationResult, TopicCreation } from './new-topics.ts'
 import { failure, sourceOutcome } from './outcomes.ts'
 import type { Write } from './write.ts'
 
@@ -64,6 +66,19 @@ export class SourceWriter {
     return topics
       .filter(({ errorCode }) => errorCode === ErrorCode.NONE || errorCode === ErrorCode.LEADER_NOT_AVAILABLE)
       .map(({ name }) => name!)
+  }
+
+  async create({ topics, timeoutMs, validateOnly = false }: TopicCreation): Promise<readonly CreationResult[]> {
+    const { cluster } = await this.#open()
+    // With ZooKeeper, only the controller accepts the request.
+    const { controllerId } = await cluster.metadata([])
+    const broker = await cluster.separate(controllerId)
+    try {
+      const request = { topics, timeoutMs, validateOnly }
+      return (await broker.request(CreateTopicsApi, request, { extraMs: Math.max(0, timeoutMs) })).topics
+    } finally {
+      broker.close()
+    }
   }
 
   close(): void {
