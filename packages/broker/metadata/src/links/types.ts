@@ -1,7 +1,6 @@
 import type { TopicId } from '@gregor/base'
 import type { Acl } from '../acls/acl.ts'
 import type { ConfigRecord } from '../config-record.ts'
-import type { StoredCut } from './cuts.ts'
 
 /** A link copies topics from another cluster, which is called the source. Links are stored as JSON. */
 export interface Link {
@@ -187,6 +186,25 @@ export interface StoredRecoveryPoint {
   readonly topicId: TopicId
   readonly partitions: number
   readonly atMs: number
+}
+
+/** The source's end offsets of a topic at one moment. All mirrors that share transactions with it have reached theirs. */
+export interface StoredCut {
+  readonly topicId: TopicId
+  /**
+   * When the ends were first read, by the clock of the broker that manages links. It is not renewed while the topic is
+   * idle, so use the recovery point to tell what a failover loses.
+   */
+  readonly atMs: number
+  /** One offset for each partition that the topic had then. */
+  readonly ends: readonly number[]
+  /**
+   * If true, the source held its commits, so each transaction is finished everywhere or nowhere below the ends.
+   * Otherwise, a transaction with a commit marker below the ends has all its records here, but maybe not all markers.
+   */
+  readonly isExact: boolean
+  /** For a cut that is not exact, the earlier ends that the copied group offsets rely on. */
+  readonly floors?: readonly number[] | undefined
 }
 
 export interface NewMirror extends Pick<
