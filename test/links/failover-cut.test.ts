@@ -16,13 +16,13 @@ test.each(['first', 'second', 'third'])(
   'the %s failover under load tears no transaction',
   async (name) => {
     const loseSource = () => killBroker(source, 1)
-    const result = await failOverUnderLoad({ name, source: source.bootstrap, standby, loseSource }).finally(
-      async () => {
-        await source.start(1)
-        await source.ready(60_000)
-      }
-    )
-    expect(result).toMatchObject({ cut: 'exact', unproven: [], warnings: [] })
+    try {
+      const result = await failOverUnderLoad({ name, source: source.bootstrap, standby, loseSource })
+      expect(result).toMatchObject({ cut: 'exact', unproven: [], warnings: [] })
+    } finally {
+      await source.start(1)
+      await source.ready(60_000)
+    }
   },
   240_000
 )

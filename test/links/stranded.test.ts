@@ -74,7 +74,8 @@ async function write({ bootstrap }: TestCluster, topic: string, values: readonly
   const producer = kafkaClient(bootstrap).producer({ allowAutoTopicCreation: true, retry: { retries: 10 } })
   await producer.connect()
   const messages = values.map((value) => ({ value, partition, timestamp: String(Date.now() - 60_000) }))
-  await producer.send({ topic, messages }).finally(() => producer.disconnect())
+  await producer.send({ topic, messages })
+  await producer.disconnect()
 }
 
 /** Writes a record at the source in a transaction, and returns the function that ends the transaction. */
@@ -85,7 +86,8 @@ async function begin(transactionalId: string, topic: string, value: string) {
   await transaction.send({ topic, messages: [{ value }] })
   return async (end: 'commit' | 'abort') => {
     const before = await endOf(topic)
-    await transaction[end]().finally(() => producer.disconnect())
+    await transaction[end]()
+    await producer.disconnect()
     await until('the marker is written', async () => (await endOf(topic)) > before)
   }
 }
@@ -162,7 +164,8 @@ test('a deleted topic leaves the link healthy, and a promotion says what becomes
   const states = ['del-again source-deleted', 'del-gone source-deleted', 'del-late copying', 'del-stays copying']
   await eventually(() => statesOf('del'), states)
   await write(source, 'del-again', ['new'])
-  const differences = async () => (await statusOf('del')).differences.map(({ code, topics }) => `${code} ${topics}`)
+  const differences = async () =>
+    (await statusOf('del')).differences.map(({ code, topics }) => `${code} ${topics.join()}`)
   await eventually(differences, ['source-topic-recreated del-again'])
   await caughtUp('del')
   expect(await statusOf('del')).toMatchObject({ healthy: true, lag: 0 })

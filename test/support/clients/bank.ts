@@ -8,7 +8,7 @@ import { repository } from '../sources.ts'
 import { until } from '../until.ts'
 import { kafkaClient, withAdmin } from './kafka.ts'
 
-export const ACCOUNTS = 4
+const ACCOUNTS = 4
 const TELLERS = 3
 /** A client gives up soon, because its cluster may be gone for good. */
 const impatient = { retries: 4, initialRetryTime: 30, maxRetryTime: 200, restartOnFailure: async () => false }

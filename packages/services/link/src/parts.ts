@@ -1,7 +1,7 @@
 import type { ClientContext, FetchPosition } from '@gregor/client'
 import type { LinkProblem, MetadataDelta } from '@gregor/metadata'
 import type { LinkPorts } from './ports.ts'
-import type { Removed, Saved } from './records/repairs.ts'
+import type { Removed, Saved } from './records/core/removed.ts'
 import type { PartitionReport, SyncReport } from './reports.ts'
 import type { StateComparison } from './verify/compare-state.ts'
 

@@ -4,7 +4,7 @@ import { listText } from '@gregor/base/format'
 import { KafkaError } from '@gregor/client'
 import type { Link, LinkProblem } from '@gregor/metadata'
 import type { LinkContext, StateCopier } from '../parts.ts'
-import type { Removed, Saved } from '../records/repairs.ts'
+import type { Removed, Saved } from '../records/core/removed.ts'
 import { openSource, type Source, type SourceSettings, sourceProblem } from '../source.ts'
 
 export type SourceCheck =

@@ -35,7 +35,7 @@ export function fromRegex(regex: string): string[] {
 }
 
 /** Tells how to write a pattern that was meant as a regular expression. Empty for any other pattern. */
-export function spellingOf(pattern: string): string {
+function spellingOf(pattern: string): string {
   if (!regexSyntax.test(pattern)) return ''
   const meant = fromRegex(pattern)
   // A negated or nested construct has no translation.

@@ -4,7 +4,7 @@ import { batchesOf } from '@gregor/protocol'
 import { type CommandContext, problem, RefusedError, wait } from '../commands/context.ts'
 import { LEADERS_TIMEOUT_MS, POLL_MS } from '../commands/mirrors.ts'
 import { divergedTopicOf } from '../records/diverged.ts'
-import type { Saved } from '../records/repairs.ts'
+import type { Saved } from '../records/core/removed.ts'
 import { forEachConcurrently } from '../state/task.ts'
 import type { Removal } from './plan.ts'
 

@@ -14,7 +14,8 @@ import { LinkMeters } from './link-meters.ts'
 import { MirrorPartition } from './mirror-partition.ts'
 import { localFailure, noSourceLeader, notWritable } from './problems.ts'
 import { storeRecoveryPoints } from './recovery-point-writer.ts'
-import { type Removed, type Saved, saveRemoved } from './repairs.ts'
+import type { Removed, Saved } from './core/removed.ts'
+import { saveRemoved } from './repairs.ts'
 import { SourceBroker } from './source-broker.ts'
 
 const TICK_MS = 50

@@ -5,7 +5,7 @@ import type { LinkContext, RecordCopier } from '../parts.ts'
 import type { PartitionReport } from '../reports.ts'
 import { FetchMemory } from './fetch-memory.ts'
 import { LinkCopier } from './link-copier.ts'
-import type { Removed, Saved } from './repairs.ts'
+import type { Removed, Saved } from './core/removed.ts'
 
 /** Keeps one `LinkCopier` for each link in the metadata. */
 export class RecordCopiers implements RecordCopier {

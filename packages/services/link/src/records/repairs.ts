@@ -1,4 +1,4 @@
-import { asError, Offset, type TopicId } from '@gregor/base'
+import { asError, Offset } from '@gregor/base'
 import { KafkaError, partitionText } from '@gregor/client'
 import { type LinkProblem, storedCutOf } from '@gregor/metadata'
 import { baseOffsetOf, type BatchHeader } from '@gregor/protocol'
@@ -6,6 +6,7 @@ import type { AbortedStart, ActiveProducer } from '@gregor/replication'
 import { type Compaction, compactionOf } from './compaction.ts'
 import type { CopyContext } from './copy-context.ts'
 import { abortMarkers } from './core/lost-markers.ts'
+import type { Removed, Saved } from './core/removed.ts'
 import { divergedTopicOf, saveDiverged } from './diverged.ts'
 import type { MirrorPartition } from './mirror-partition.ts'
 import { compactedAtSource, endedAtSource } from './open-transactions.ts'
@@ -125,20 +126,6 @@ async function saveAndCut(
   mirror.saved = undefined
   await log.cut(Offset(endOffset), aborted)
   context.meters.diverged.inc(to - from)
-}
-
-/** The records that a failover is about to remove from a closing mirror. */
-export interface Removed {
-  readonly topicId: TopicId
-  readonly partition: number
-  readonly from: number
-  readonly cutOffset: number
-  readonly to: number
-}
-
-export interface Saved {
-  readonly records: number
-  readonly isCompactedPast: boolean
 }
 
 /** The next manager asks for the same records, and so does one whose call has timed out. They are saved only once. */

@@ -172,10 +172,14 @@ export class TopicCopier implements Task {
         const replicas = fewestReplicas(topic.partitions.map(({ replicaNodes }) => replicaNodes))
         const found = converted && { ...converted, name: topic.name, replicas, configs: result!.configs }
         // A new retention may be refused until the local retention has followed it.
-        const applying = this.#apply(link, topic, converted?.configs, result?.errorCode).finally(
-          () => found && this.#settings.copy(link, found, brokerSettings)
-        )
-        const problem = await applying.then(
+        const apply = async (): Promise<void> => {
+          try {
+            await this.#apply(link, topic, converted?.configs, result?.errorCode)
+          } finally {
+            if (found !== undefined) await this.#settings.copy(link, found, brokerSettings)
+          }
+        }
+        const problem = await apply().then(
           () => (converted === undefined ? unreadConfigs(link, topic.name, result) : undefined),
           (error: unknown) => ({
             ...localProblem(`copy topic ${topic.name}`, error),

@@ -1,6 +1,6 @@
 import { type BatchHeader, isControl, isTransactional } from '@gregor/protocol'
 
-export interface Marker {
+interface Marker {
   readonly offset: number
   readonly epoch: number
   /** By the clock of the broker that wrote it. */

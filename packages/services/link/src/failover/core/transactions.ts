@@ -9,7 +9,7 @@ import type { Part } from './parts.ts'
  */
 
 /** The brokers' clocks are assumed to differ by at most this, and a transaction is assumed to take longer. */
-export const NEAR_MS = 2
+const NEAR_MS = 2
 /** How far a producer's clock may be ahead of the brokers' clocks without a batch that shows it. */
 const PRODUCER_SKEW_MS = 100
 /** Bounds the search for the longest gap between two markers of one log. */

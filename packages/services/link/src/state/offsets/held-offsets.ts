@@ -7,7 +7,7 @@ import type { LinkPorts } from '../../ports.ts'
 import { isShareGroup, listGroupsAt } from './read-offsets.ts'
 
 /** One group's offsets in this cluster, keyed by `partitionText`. */
-export type HeldOffsets = Map<string, HeldOffset>
+type HeldOffsets = Map<string, HeldOffset>
 
 export interface HeldGroups {
   readonly groups: Map<string, HeldOffsets>

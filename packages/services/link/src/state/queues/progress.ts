@@ -4,7 +4,7 @@ import type { DescribeShareGroupOffsetsResponsePartition } from '@gregor/protoco
 type Described = DescribeShareGroupOffsetsResponsePartition
 
 /** What a share group has done with the records at and after its start offset. */
-export interface QueueProgress {
+interface QueueProgress {
   /** Two readings of a partition with the same revision have the same state. */
   readonly revision: string
   /** The offset after the last record that the group has seen. */

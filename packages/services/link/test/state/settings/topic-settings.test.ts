@@ -17,7 +17,10 @@ function mirrorOn(brokers: number[], defaults: Values = {}) {
   apply({ kind: 'add-mirror', link: 'dr', topic: { name: 't', sourceTopicId: undefined, partitions: 1, configs: {} } })
   const settings = new TopicSettings(ports)
   /** Returns the mirror's overrides and the differences. */
-  async function copy(values: Values, { replicas = 3, configSource = ConfigSource.topic as number } = {}) {
+  async function copy(
+    values: Values,
+    { replicas = 3, configSource = ConfigSource.topic }: { replicas?: number; configSource?: number } = {}
+  ) {
     const configs = Object.entries(values).map(([name, value]) => ({ name, value, configSource }))
     await settings.copy(linkWith(), { name: 't', configs, replicas, rejections: [] }, new Map(Object.entries(defaults)))
     const overrides = Object.fromEntries(controller.image.configOverrides(ConfigResourceType.topic, 't'))
