@@ -90,6 +90,7 @@ services:
     ports: ['127.0.0.1:29192:29192', '127.0.0.1:9664:9644']
     volumes:
       - standby-1:/var/lib/gregor
+      - files:/var/lib/gregor-files
       - ./deploy/docker/standby.properties:/etc/gregor/server.properties:ro
 
   standby-2:
@@ -100,6 +101,7 @@ services:
     ports: ['127.0.0.1:29193:29193', '127.0.0.1:9665:9644']
     volumes:
       - standby-2:/var/lib/gregor
+      - files:/var/lib/gregor-files
       - ./deploy/docker/standby.properties:/etc/gregor/server.properties:ro
 
   standby-3:
@@ -110,6 +112,7 @@ services:
     ports: ['127.0.0.1:29194:29194', '127.0.0.1:9666:9644']
     volumes:
       - standby-3:/var/lib/gregor
+      - files:/var/lib/gregor-files
       - ./deploy/docker/standby.properties:/etc/gregor/server.properties:ro
 
   postgres:

@@ -9,13 +9,19 @@ const ready = 'Ctrl-C stops all brokers cleanly'
  */
 export function stepsWithoutDocker(session: Session): (() => Promise<unknown>)[] {
   const gregor = 'node_modules/.bin/gregor'
-  const startPrimary = () => session.start(`echo $$ >primary.pid\nexec ${gregor} dev --data primary`, ready)
+  const startPrimary = () =>
+    session.start(`echo $$ >primary.pid\nexec ${gregor} dev --data primary --file-roots files`, ready)
   async function start(): Promise<void> {
     const [kafka, rpc, admin] = [await freePortRange(3), await freePortRange(3), await freePortRange(3)]
     const ports = `--port ${kafka} --rpc-port ${rpc} --admin-port ${admin}`
-    await Promise.all([startPrimary(), session.start(`exec ${gregor} dev --data standby ${ports}`, ready)])
+    await session.run('mkdir files')
+    await Promise.all([
+      startPrimary(),
+      session.start(`exec ${gregor} dev --data standby --file-roots files ${ports}`, ready)
+    ])
     await session.run(
-      `export PRIMARY=$GREGOR_BOOTSTRAP STANDBY=127.0.0.1:${kafka}
+      `export PRIMARY=$GREGOR_BOOTSTRAP STANDBY=127.0.0.1:${kafka} FILES=$PWD/files
+      upload() { cat >$FILES/.new && mv $FILES/.new $FILES/$1; }
       primary() { ${gregor} "$@"; }
       standby() { GREGOR_BOOTSTRAP=$STANDBY ${gregor} "$@"; }`
     )
