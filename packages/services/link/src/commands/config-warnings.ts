@@ -37,7 +37,7 @@ export async function configWarnings(
       for (const reason of [...convert(configs).rejections, ...configShortfalls(source, mirror)])
         entryOf(topicsByReason, reason, () => []).push(name)
       const isUnclean = configs.some((one) => one.name === UNCLEAN && one.value === 'true')
-      if (isUnclean && brokerSettings.get(UNCLEAN) !== 'true') unclean.push(name)
+      if (isUnclean && (mirror.overrides.get(UNCLEAN) ?? brokerSettings.get(UNCLEAN)) !== 'true') unclean.push(name)
     }
   }
   const nextStep = `Records and the other configs are copied. \`gregor link status ${link.name}\` lists what differs.`
@@ -48,7 +48,7 @@ export async function configWarnings(
     ...problemOf(
       unclean,
       'config-kept-safer',
-      `${UNCLEAN} is true at the source, but stays false here for these topics`,
+      `${UNCLEAN} is true by default at the source, but stays false here for these topics`,
       'If availability matters more than their records, set it here with `gregor topics alter`.'
     )
   ]

@@ -29,10 +29,12 @@ export async function compareConfigs(ports: LinkPorts, { link, source, topics }:
       const converted = convert(configs)
       const overrides = image.configOverrides(resourceType, topic)
       const there = layouts.get(topic) ?? []
-      const here = image.topicByName(topic)?.partitions.map(({ replicas }) => replicas) ?? []
+      const local = image.topicByName(topic)
+      const here = local?.partitions.map(({ replicas }) => replicas) ?? []
+      const isReturning = local !== undefined && image.mirrors.get(local.id)?.takeoverPoints !== undefined
       const shortfalls = configShortfalls(
         { configs, replicas: fewestReplicas(there) },
-        { link, brokerSettings, overrides, replicas: fewestReplicas(here) }
+        { link, brokerSettings, overrides, isReturning, replicas: fewestReplicas(here) }
       )
       differences.push(...configDifference(topic, [...converted.rejections, ...shortfalls]))
       const wanted = new Map(Object.entries(converted.configs))

@@ -14,6 +14,8 @@ export interface MirrorSide {
   readonly replicas: number
   readonly overrides: Configs
   readonly brokerSettings: Configs
+  /** True after `reverse`, for a topic that was this cluster's own. */
+  readonly isReturning?: boolean
 }
 
 const MIN_ISR = 'min.insync.replicas'
@@ -24,6 +26,9 @@ const isTierConfig = (key: string): boolean => /^(remote\.|local\.retention\.)/.
 
 const sourceValue = ({ configs }: SourceSide, key: string): string | undefined =>
   configs.find(({ name }) => name === key)?.value ?? undefined
+
+const isExplicit = ({ configs }: SourceSide, key: string): boolean =>
+  configs.some(({ name, configSource }) => name === key && configSource === ConfigSource.topic)
 
 function valueIn(overrides: Configs, { brokerSettings }: MirrorSide, name: string): string | undefined {
   const key = allTopicKeys.get(name)
@@ -39,16 +44,19 @@ const requiredAtSource = (source: SourceSide): number =>
   Math.min(Number(sourceValue(source, MIN_ISR) ?? 1), source.replicas)
 
 /**
- * Returns the overrides that the link sets among the configs for durability and tiering. None of them is weaker than
- * this cluster's default.
+ * Returns the overrides that the link sets among the configs for durability and tiering. A value that the source's
+ * topic only inherits never weakens this cluster's default.
  */
 export function wantedConfigs(source: SourceSide, mirror: MirrorSide): Map<string, string> {
   const defaultOf = (key: string) => valueIn(new Map(), mirror, key)
   const wanted = new Map<string, string>()
   const stated = Number(sourceValue(source, MIN_ISR) ?? 1)
   const minIsr = stated <= mirror.replicas ? stated : requiredAtSource(source)
-  if (minIsr <= mirror.replicas && minIsr > Number(defaultOf(MIN_ISR))) wanted.set(MIN_ISR, String(minIsr))
-  if (sourceValue(source, UNCLEAN) === 'false' && defaultOf(UNCLEAN) === 'true') wanted.set(UNCLEAN, 'false')
+  const isChosen = isExplicit(source, MIN_ISR) && minIsr === stated
+  if (minIsr <= mirror.replicas && (isChosen || minIsr > Number(defaultOf(MIN_ISR)))) wanted.set(MIN_ISR, String(minIsr))
+  const unclean = normalized(UNCLEAN, sourceValue(source, UNCLEAN) ?? '')
+  if (unclean !== undefined && (isExplicit(source, UNCLEAN) || (unclean === 'false' && defaultOf(UNCLEAN) === 'true')))
+    wanted.set(UNCLEAN, unclean)
   const isTiered = mirror.overrides.get(TIERED) === 'true'
   // Turning it off would delete the records that are only in the bucket.
   if (isTiered) wanted.set(TIERED, 'true')
@@ -75,9 +83,11 @@ export function configShortfalls(source: SourceSide, mirror: MirrorSide): string
     if (value === null || isCopiedConfig(name, mirror.link) || isOwnRetention) return []
     const both = `${name} is ${value} at the source, but ${here(name) || 'not set'} here`
     if (name === MIN_ISR) {
-      if (Math.min(Number(here(name)), mirror.replicas) >= requiredAtSource(source)) return []
+      // A topic that returns has the replicas that its owner gave it, even if the other cluster gave it more.
+      const required = Math.min(requiredAtSource(source), mirror.isReturning === true ? mirror.replicas : Infinity)
+      if (Math.min(Number(here(name)), mirror.replicas) >= required) return []
       const replicas = mirror.replicas === 1 ? '1 replica' : `${mirror.replicas} replicas`
-      return mirror.replicas < requiredAtSource(source)
+      return mirror.replicas < required
         ? `${name} is ${value} at the source, but the topic has only ${replicas} here`
         : both
     }

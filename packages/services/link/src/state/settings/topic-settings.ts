@@ -57,6 +57,7 @@ export class TopicSettings {
     const mirror = (): MirrorSide => ({
       link,
       brokerSettings,
+      isReturning: image.mirrors.get(id)?.takeoverPoints !== undefined,
       overrides: image.configOverrides(resource.resourceType, name),
       replicas: fewestReplicas(image.topics.get(id)!.partitions.map(({ replicas }) => replicas))
     })

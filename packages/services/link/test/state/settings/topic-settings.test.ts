@@ -2,6 +2,7 @@ import { expect, test } from '@jest/globals'
 import { ConfigResourceType, ConfigSource } from '@gregor/config'
 import { supportedFeatures } from '@gregor/metadata'
 import { incrementalAlterConfigs } from '../../../../../broker/controller/src/core/admin/alter-configs.ts'
+import { configShortfalls } from '../../../src/state/settings/cluster-configs.ts'
 import { TopicSettings } from '../../../src/state/settings/topic-settings.ts'
 import { settingPorts } from '../../support/setting-ports.ts'
 import { linkWith } from '../../support/state.ts'
@@ -34,12 +35,13 @@ function mirrorOn(brokers: number[], defaults: Values = {}) {
   return { controller, copy, set }
 }
 
+const inherited = { configSource: ConfigSource.staticBroker }
 const naming = (text: string) => expect.stringContaining(text)
 
 test('min.insync.replicas follows the source until an operator sets it', async () => {
   const { copy, set } = mirrorOn([1, 2, 3])
-  expect(await copy({ [MIN_ISR]: '2' }, { configSource: ConfigSource.staticBroker })).toEqual([{ [MIN_ISR]: '2' }])
-  expect(await copy({ [MIN_ISR]: '1' })).toEqual([{}])
+  expect(await copy({ [MIN_ISR]: '2' }, inherited)).toEqual([{ [MIN_ISR]: '2' }])
+  expect(await copy({ [MIN_ISR]: '1' }, inherited)).toEqual([{}])
   expect(await copy({ [MIN_ISR]: '3' })).toEqual([{ [MIN_ISR]: '3' }])
   set(MIN_ISR, '2')
   expect(await copy({ [MIN_ISR]: '3' })).toEqual([{ [MIN_ISR]: '2' }, naming('is 3 at the source, but 2 here')])
@@ -53,8 +55,24 @@ test('too few replicas are a difference only if the source has enough', async ()
 })
 
 test("this cluster's safer defaults stay, and its less safe ones are overridden", async () => {
-  expect(await mirrorOn([1, 2, 3], { [MIN_ISR]: '3' }).copy({ [MIN_ISR]: '2', [UNCLEAN]: 'true' })).toEqual([{}])
-  expect(await mirrorOn([1], { [UNCLEAN]: 'true' }).copy({ [UNCLEAN]: 'false' })).toEqual([{ [UNCLEAN]: 'false' }])
+  const [weak, clean] = [{ [MIN_ISR]: '2', [UNCLEAN]: 'true' }, { [UNCLEAN]: 'false' }]
+  expect(await mirrorOn([1, 2, 3], { [MIN_ISR]: '3' }).copy(weak, inherited)).toEqual([{}])
+  expect(await mirrorOn([1], { [UNCLEAN]: 'true' }).copy(clean, inherited)).toEqual([clean])
+})
+
+test("what the topic's owner has set at the source is copied as it is, unless it is set here", async () => {
+  const chosen = { [MIN_ISR]: '1', [UNCLEAN]: 'true' }
+  const { copy, set } = mirrorOn([1, 2, 3], { [MIN_ISR]: '2' })
+  expect(await copy(chosen)).toEqual([chosen])
+  set(UNCLEAN, 'false')
+  expect(await copy(chosen)).toEqual([{ ...chosen, [UNCLEAN]: 'false' }])
+})
+
+test('a topic that returns may have fewer replicas than the other cluster gave it', () => {
+  const source = { configs: [{ name: MIN_ISR, value: '2', ...inherited }], replicas: 3 }
+  const mirror = { link: linkWith(), replicas: 1, overrides: new Map(), brokerSettings: new Map() }
+  expect(configShortfalls(source, mirror)).toEqual([naming('only 1 replica here')])
+  expect(configShortfalls(source, { ...mirror, isReturning: true })).toEqual([])
 })
 
 test('tiering is copied into a bucket, and is never turned off', async () => {
