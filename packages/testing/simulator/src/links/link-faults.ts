@@ -61,6 +61,16 @@ export class LinkFaults {
     })
   }
 
+  /** Called when the mirrors are closing for a failover, so that the next manager has to finish it. */
+  duringFailover(cluster: SimCluster): void {
+    const { random } = this.#world
+    if (!random.chance(0.3)) return
+    this.#later(random.skewed(0, 600), () => {
+      this.#note('strikeFailover')
+      this.#takeOut(managerOf(cluster))
+    })
+  }
+
   /** Makes the source unreachable from the other cluster, or cuts power to all of the source's nodes. */
   disaster(source: SimCluster): void {
     const { random } = this.#world

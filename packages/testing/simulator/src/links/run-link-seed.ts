@@ -51,6 +51,8 @@ class LinkRun {
         world.note(`cluster of node ${cluster.nodes[0]!.id}: ${typeof step === 'string' ? step : step.message}`)
         if (typeof step === 'string') this.#operator.entered(step)
         else this.#noteIncident(step)
+        if (step === 'closing' && world.draw.switches[scene.ledger.term] === 'failover')
+          this.faults.duringFailover(cluster)
         this.faults.afterStep(cluster)
       })
       cluster.watch.watch([...allCheckers(cluster), steps])

@@ -1,5 +1,5 @@
 import { Violation } from '../../types.ts'
-import { type Batch, type HostedLog, type PartitionHistory, whereOf } from './history.ts'
+import { type Batch, type HostedLog, type PartitionHistory, removedFrom, whereOf } from './history.ts'
 
 /** This exceeds every leader epoch in a run, so an offset and an epoch can be packed into one number. */
 const EPOCHS_MAX = 2 ** 20
@@ -45,6 +45,7 @@ export class BatchIdentity {
   /** Called when a leader exposes the batch to consumers. */
   committed(hosted: HostedLog, batch: Batch): void {
     const { history } = hosted
+    if (batch.baseOffset >= removedFrom(history, hosted.leaderEpoch)) return
     const before = history.committed.get(batch.baseOffset)
     if (before !== undefined && before !== batch.epoch && history.strict) {
       const batches = `of epoch ${batch.epoch} at ${batch.baseOffset}, where a batch of epoch ${before} is committed`
@@ -59,6 +60,8 @@ export class BatchIdentity {
   /** Called when a follower considers the batch to be committed. */
   believed(hosted: HostedLog, batch: Batch): void {
     const { history } = hosted
+    // This follower has not heard of the failover yet.
+    if (hosted.log.mirror.history.isCopying && batch.baseOffset >= removedFrom(history, batch.epoch)) return
     const committed = history.committed.get(batch.baseOffset)
     if (committed === undefined || committed === batch.epoch || !history.strict) return
     const batches = `of epoch ${batch.epoch} at ${batch.baseOffset}, where a batch of epoch ${committed} is committed`

@@ -29,6 +29,7 @@ export class Histories {
     if (delta.configs.length > 0) for (const history of this.#histories.values()) noteConfig(history, image)
     const isNew = image.appliedIndex > this.#index
     if (isNew) this.#index = image.appliedIndex
+    if (isNew && delta.configs.length > 0) for (const history of this.#histories.values()) noteFailover(history, image)
     for (const { after } of delta.partitions) {
       if (isNew) this.#noteState(after, image)
       else noteLeader(this.#historyOf(after), after)
@@ -41,6 +42,7 @@ export class Histories {
     history.state = state
     noteLeader(history, state)
     noteConfig(history, image)
+    noteFailover(history, image)
     this.#onChanged(history)
   }
 
@@ -60,7 +62,8 @@ export class Histories {
         objects: new Map(),
         uploaded: new Map(),
         left: new Set(),
-        strict: true
+        strict: true,
+        failover: undefined
       }
       this.#histories.set(key, history)
     }
@@ -75,6 +78,22 @@ export function keyOf(topicId: TopicId, partition: PartitionIndex): string {
 /** Records the leader of an epoch, unless that epoch is already known from a later state in a snapshot. */
 function noteLeader({ leaders }: PartitionHistory, { leaderEpoch, leader }: PartitionImage): void {
   if (!leaders.has(leaderEpoch)) leaders.set(leaderEpoch, leader)
+}
+
+/** The records beyond a failover's cut stop being committed. All rules still hold for the records below it. */
+function noteFailover(history: PartitionHistory, image: MetadataImage): void {
+  const { topicId, partition } = history.state
+  const mirror = image.mirrors.get(topicId)
+  const point = mirror?.state === 'failed-over' ? mirror.promotionPoints?.[partition] : undefined
+  if (point?.removed === undefined || point.offset === history.failover?.offset) return
+  const { offset } = point
+  history.failover = { offset, leaderEpoch: image.partition(topicId, partition)!.leaderEpoch }
+  history.committedEnd = Math.min(history.committedEnd, offset)
+  for (const baseOffset of history.committed.keys()) if (baseOffset >= offset) history.committed.delete(baseOffset)
+  for (const exposure of history.exposures.values()) {
+    exposure.end = Math.min(exposure.end, offset)
+    if ((exposure.lastBatch?.baseOffset ?? 0) >= offset) exposure.lastBatch = undefined
+  }
 }
 
 /** Notes whether the topic's config permits data loss. */

@@ -59,6 +59,8 @@ export interface PartitionHistory {
    * are flushed, and if no cluster link has reset the partition's log. In that case, committed records must survive.
    */
   strict: boolean
+  /** Set once a failover has removed the copied records from `offset` on. `leaderEpoch` is the first one after that. */
+  failover: { readonly offset: number; readonly leaderEpoch: number } | undefined
 }
 
 export interface HostedLog {
@@ -104,6 +106,10 @@ export function exposedBefore({ exposures }: PartitionHistory, leaderEpoch: numb
   }
   return most
 }
+
+/** Returns the offset from which a failover has removed what a leader had, or what a batch was, in this epoch. */
+export const removedFrom = ({ failover }: PartitionHistory, epoch: number): number =>
+  failover !== undefined && epoch < failover.leaderEpoch ? failover.offset : Infinity
 
 export const nameOf = ({ topic, partition }: PartitionImage): string => `${topic}-${partition}`
 

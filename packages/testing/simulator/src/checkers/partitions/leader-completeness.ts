@@ -1,5 +1,5 @@
 import { Violation } from '../../types.ts'
-import { exposedBefore, type HostedLog, type LogPosition, whereOf } from './history.ts'
+import { exposedBefore, type HostedLog, type LogPosition, removedFrom, whereOf } from './history.ts'
 import type { PartitionRule } from './rule.ts'
 
 /**
@@ -27,7 +27,7 @@ export class LeaderCompleteness implements PartitionRule {
   moved(hosted: HostedLog, before: LogPosition): void {
     const { leaderEpoch, highWatermark, history } = hosted
     if (leaderEpoch < 0) return
-    if (highWatermark < before.highWatermark) {
+    if (highWatermark < Math.min(before.highWatermark, removedFrom(history, leaderEpoch))) {
       const back = `went back from ${before.highWatermark} to ${highWatermark}`
       throw new Violation('P12', `${whereOf(hosted)}: the high watermark ${back}`)
     }

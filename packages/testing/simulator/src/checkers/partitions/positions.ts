@@ -1,7 +1,7 @@
 import type { PartitionLog } from '@gregor/log'
 import { isReadOnly } from '@gregor/metadata'
 import type { ObservedNode } from '../../types.ts'
-import type { Copy, HostedLog, LogPosition, PartitionHistory } from './history.ts'
+import { type Copy, type HostedLog, type LogPosition, type PartitionHistory, removedFrom } from './history.ts'
 
 export function hostedLog(node: ObservedNode, history: PartitionHistory, log: PartitionLog): HostedLog {
   const earlier = history.copies.get(node.id)
@@ -55,10 +55,11 @@ export function noteLastFlush(hosted: HostedLog): void {
 
 export function noteExposed({ history, leaderEpoch, highWatermark, logStart }: HostedLog): void {
   if (leaderEpoch < 0) return
-  if (highWatermark > history.committedEnd) history.committedEnd = highWatermark
+  const end = Math.min(highWatermark, removedFrom(history, leaderEpoch))
+  if (end > history.committedEnd) history.committedEnd = end
   if (logStart > history.logStart) history.logStart = logStart
   const exposure = history.exposures.get(leaderEpoch)
   if (exposure === undefined)
-    history.exposures.set(leaderEpoch, { leaderEpoch, end: highWatermark, lastBatch: undefined })
-  else if (highWatermark > exposure.end) exposure.end = highWatermark
+    history.exposures.set(leaderEpoch, { leaderEpoch, end, lastBatch: undefined })
+  else if (end > exposure.end) exposure.end = end
 }
