@@ -2,13 +2,17 @@ import type { PartitionLog } from '@gregor/log'
 import { type MetadataImage, storedCutOf } from '@gregor/metadata'
 
 /** Returns the lowest offset from which a failover is expected to remove records. */
-export function cutLimitOf(image: MetadataImage, { identity: { topicId, partition }, mirror }: PartitionLog): number {
+export function cutLimitOf(image: MetadataImage, log: PartitionLog): number {
+  const { topicId, partition } = log.identity
   const state = image.mirrors.get(topicId)
-  if (state === undefined || !mirror.history.isCopying) return Infinity
+  if (state === undefined || !log.mirror.history.isCopying) return Infinity
   // This replica has yet to remove the records.
   if (state.promotionPoints?.[partition]?.removed !== undefined) return 0
   const cut = storedCutOf(image, state.link, topicId)
-  return cut === undefined ? Infinity : ((cut.floors ?? cut.ends)[partition] ?? 0)
+  if (cut !== undefined) return (cut.floors ?? cut.ends)[partition] ?? 0
+  // Until the first cut is stored, a failover may end at any commit marker. A stopped mirror never gets a cut.
+  const hasMarkers = log.activeProducers().some(({ coordinatorEpoch }) => coordinatorEpoch >= 0)
+  return hasMarkers && state.state !== 'stopped' ? 0 : Infinity
 }
 
 /**

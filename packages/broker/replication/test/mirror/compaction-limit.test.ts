@@ -1,5 +1,21 @@
 import { expect, test } from '@jest/globals'
-import { compactionLimit } from '../../src/mirror/compaction-limit.ts'
+import type { PartitionLog } from '@gregor/log'
+import type { MetadataImage } from '@gregor/metadata'
+import { compactionLimit, cutLimitOf } from '../../src/mirror/compaction-limit.ts'
+
+test.each([
+  ['copying', 0, 0],
+  ['copying', -1, Infinity],
+  ['stopped', 0, Infinity]
+])('without a cut, a %s mirror with coordinator epoch %d is compacted up to %d', (state, coordinatorEpoch, limit) => {
+  const image = { mirrors: new Map([['id', { link: 'dr', state }]]), cuts: new Map() }
+  const log = {
+    identity: { topicId: 'id', partition: 0 },
+    mirror: { history: { isCopying: true } },
+    activeProducers: () => [{ coordinatorEpoch }]
+  }
+  expect(cutLimitOf(image as unknown as MetadataImage, log as unknown as PartitionLog)).toBe(limit)
+})
 
 test('compaction stays before the transactions that were open at the cut', () => {
   let cut = 10

@@ -1,7 +1,8 @@
 import type { LinkStatus } from '@gregor/admin/links'
 import { duration } from '@gregor/base/format'
 import { partitionText } from '@gregor/client'
-import { isOrphan, isReadOnly, type Link, type LinkProblem } from '@gregor/metadata'
+import { isOrphan, isReadOnly, type Link, type LinkProblem, storedCutOf } from '@gregor/metadata'
+import { oldBrokers } from '../failover/search.ts'
 import { lagOf } from '../records/core/lag.ts'
 import { isBottleneck } from '../records/problems.ts'
 import type { PartitionReport, SyncReport } from '../reports.ts'
@@ -35,7 +36,7 @@ export async function status(context: CommandContext, { name }: LinkCommand<'sta
 
 async function statusOf(context: CommandContext, link: Link): Promise<LinkStatus> {
   const { name, state, bootstrap, sourceClusterId, forwardsWrites } = link
-  const reports = await readReports(context, name)
+  const reports = withCertainPoints(context, name, await readReports(context, name))
   const mirrors = namedMirrors(context, name)
   const readOnly = mirrors.filter(isLive)
   const sync = context.state.report(name)
@@ -69,6 +70,19 @@ async function statusOf(context: CommandContext, link: Link): Promise<LinkStatus
     differences: mergeProblems(knownDifferences(context, name)),
     incidents
   }
+}
+
+/** Until a mirror with transactions has a cut, nobody knows how much a failover would remove from it. */
+function withCertainPoints(context: CommandContext, link: string, reports: Reports): Reports {
+  if (oldBrokers(context).length > 0) return reports
+  const isUncut = ({ topicId, state, hasTransactions }: PartitionReport): boolean =>
+    hasTransactions === true && state !== 'stopped' && storedCutOf(context.image, link, topicId) === undefined
+  return new Map(
+    Array.from(reports, ([name, report]) => [
+      name,
+      isUncut(report) ? { ...report, recoveryPointMs: undefined } : report
+    ])
+  )
 }
 
 /** The mirror of a deleted topic has nothing left to copy, so it has neither a lag nor a problem. */

@@ -40,3 +40,10 @@ test('a paused link is not healthy, and its lag is unknown', async () => {
   await world.run({ kind: 'resume' })
   expect(await world.run({ kind: 'status' })).toMatchObject({ links: [{ healthy: true, lag: 0 }] })
 })
+
+test('a topic with transactions has no recovery point until it has a cut', async () => {
+  const world = new CommandWorld()
+  world.report = (report) => ({ ...report, recoveryPointMs: 10, hasTransactions: report.topic === 'orders' })
+  const mirrors = [{ recoveryPointSeconds: null }, { recoveryPointSeconds: 0.01 }]
+  expect(await world.run({ kind: 'status' })).toMatchObject({ links: [{ recoveryPointSeconds: null, mirrors }] })
+})
