@@ -24,7 +24,13 @@ interface Place extends TopicPartition {
   /** The end of the copied records that can be read. */
   readonly to: number
   readonly cut:
-    | { readonly end: number; readonly floor: number; readonly isExact: boolean; readonly atMs: number }
+    | {
+        readonly end: number
+        readonly floor: number
+        readonly isExact: boolean
+        readonly atMs: number
+        readonly isTakeover?: true
+      }
     | undefined
   /** The partition has everything that the source had by this time. */
   readonly completeMs: number | undefined
@@ -48,12 +54,12 @@ export async function searchCut(
   selected: readonly NamedMirror[],
   reports: Reports
 ): Promise<Search> {
-  const all = placesOf(context, link, selected, reports)
-  const mirrored = all.filter(({ topicId }) => isReadOnly(context.image.mirrors.get(topicId)))
   // An earlier release does not report whether a partition has transactions.
   const isMixed = oldBrokers(context).length > 0
   const hasTransactions = ({ cut, report }: Place): boolean =>
     isMixed || cut !== undefined || report?.hasTransactions === true || report?.openTransactions.length !== 0
+  const all = withTakeoverCuts(context, placesOf(context, link, selected, reports), hasTransactions)
+  const mirrored = all.filter(({ topicId }) => isReadOnly(context.image.mirrors.get(topicId)))
   const searched = mirrored.filter((place) => place.report !== undefined && hasTransactions(place))
   if (!searched.some(({ isSelected }) => isSelected)) return { logs: [], ends: [], isExact: true, unknown: [] }
   const isExact = searched.every(({ cut }) => cut?.isExact === true)
@@ -91,7 +97,10 @@ export async function searchCut(
     logs = wider
     found = assess(logs, isExact, logs.every(({ from }) => from === 0) ? -Infinity : sinceMs, producers)
   }
-  const isUncut = logs.some(({ cut, report, parts }) => cut === undefined && report !== undefined && parts.length > 0)
+  const isUncut = logs.some(
+    ({ cut, report, parts }) =>
+      (cut === undefined || (cut.isTakeover === true && !isExact)) && report !== undefined && parts.length > 0
+  )
   const unknown = [
     ...(isUncut && mirrored.length > 1 ? behind : []),
     ...mirrored.filter(({ report }) => report === undefined),
@@ -140,6 +149,31 @@ function placesOf(context: CommandContext, link: string, selected: readonly Name
         completeMs: report?.recoveryPointMs === undefined ? undefined : nowMs - report.recoveryPointMs
       }
     })
+  })
+}
+
+/**
+ * Just after `reverse`, some partitions may still have this cluster's own last transactions, while others already have
+ * the other cluster's. If one has not caught up yet, the points at which that cluster took over serve as the cut.
+ */
+function withTakeoverCuts(
+  { image }: CommandContext,
+  places: readonly Place[],
+  hasTransactions: (place: Place) => boolean
+): readonly Place[] {
+  const takeoverOf = (place: Place) => {
+    const { takeoverPoints, takeoverAtMs: atMs } = image.mirrors.get(place.topicId)!
+    if (takeoverPoints === undefined || atMs === undefined || place.cut !== undefined) return undefined
+    const end = takeoverPoints[place.partition]?.offset ?? 0
+    const isReached = place.report !== undefined && place.report.endOffset >= end
+    return isReached && hasTransactions(place) ? { end, floor: end, atMs, isTakeover: true as const } : undefined
+  }
+  if (!places.some((place) => place.completeMs === undefined && takeoverOf(place) !== undefined)) return places
+  // A later cut of another topic may include transactions that these partitions lose.
+  const isExact = places.every(({ cut }) => cut === undefined)
+  return places.map((place) => {
+    const cut = takeoverOf(place)
+    return cut === undefined ? place : { ...place, cut: { ...cut, isExact } }
   })
 }
 
