@@ -112,7 +112,11 @@ export class Operator {
     const { standby } = this
     const { term } = ledger
     const askedMs = world.nowMs
-    const { cut, removed, transactions, unproven } = (await this.#insist(standby, { kind: 'failover', name, confirmed: true }))!
+    const { cut, removed, transactions, unproven } = (await this.#insist(standby, {
+      kind: 'failover',
+      name,
+      confirmed: true
+    }))!
     if (removed.length > 0) world.count(`${cut} cuts with removals`)
     const named = transactions.filter(({ committedIn }) => committedIn.length > 0).length + unproven.length
     if (named > 0) world.count('failovers with doubts')

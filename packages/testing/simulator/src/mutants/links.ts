@@ -108,6 +108,26 @@ const mutants: readonly Mutant[] = [
     violates: ['K2']
   },
   {
+    name: 'link-failover-ignores-cut',
+    in: 'transitionOf',
+    find: '?.point ?? point',
+    replace: '?.nothing ?? point',
+    breaks: 'A failover keeps the commit markers beyond its cut.',
+    violates: ['K9']
+  },
+  {
+    name: 'link-cut-skips-hold',
+    in: 'begin',
+    find: 'this.#hold = { id: this.#nextId++, sinceMs, timer, waiters: [], begun }',
+    replace: 'this.#hold = { id: this.#nextId++, sinceMs, timer, waiters: [], begun: void begun(this.#nextId - 1) }',
+    breaks: 'A cut is taken without waiting until the earlier commits have all their markers.',
+    violates: ['K9'],
+    outside: {
+      suite: 'packages/broker/coordinator/test/transaction-coordinator.test.ts',
+      why: "The last cut before a failover rarely falls between a transaction's markers."
+    }
+  },
+  {
     name: 'link-failover-leaves-transactions-open',
     in: 'completePromotion',
     find: 'for (const producer of open)',

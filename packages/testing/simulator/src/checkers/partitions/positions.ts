@@ -59,7 +59,6 @@ export function noteExposed({ history, leaderEpoch, highWatermark, logStart }: H
   if (end > history.committedEnd) history.committedEnd = end
   if (logStart > history.logStart) history.logStart = logStart
   const exposure = history.exposures.get(leaderEpoch)
-  if (exposure === undefined)
-    history.exposures.set(leaderEpoch, { leaderEpoch, end, lastBatch: undefined })
+  if (exposure === undefined) history.exposures.set(leaderEpoch, { leaderEpoch, end, lastBatch: undefined })
   else if (end > exposure.end) exposure.end = end
 }
