@@ -53,7 +53,8 @@ export function wantedConfigs(source: SourceSide, mirror: MirrorSide): Map<strin
   const stated = Number(sourceValue(source, MIN_ISR) ?? 1)
   const minIsr = stated <= mirror.replicas ? stated : requiredAtSource(source)
   const isChosen = isExplicit(source, MIN_ISR) && minIsr === stated
-  if (minIsr <= mirror.replicas && (isChosen || minIsr > Number(defaultOf(MIN_ISR)))) wanted.set(MIN_ISR, String(minIsr))
+  if (minIsr <= mirror.replicas && (isChosen || minIsr > Number(defaultOf(MIN_ISR))))
+    wanted.set(MIN_ISR, String(minIsr))
   const unclean = normalized(UNCLEAN, sourceValue(source, UNCLEAN) ?? '')
   if (unclean !== undefined && (isExplicit(source, UNCLEAN) || (unclean === 'false' && defaultOf(UNCLEAN) === 'true')))
     wanted.set(UNCLEAN, unclean)
