@@ -156,7 +156,7 @@ function placesOf(context: CommandContext, link: string, selected: readonly Name
  * Just after `reverse`, some partitions may still have this cluster's own last transactions, while others already have
  * the other cluster's. If one has not caught up yet, the points at which that cluster took over serve as the cut.
  */
-function withTakeoverCuts(
+export function withTakeoverCuts(
   { image }: CommandContext,
   places: readonly Place[],
   hasTransactions: (place: Place) => boolean
