@@ -97,11 +97,11 @@ export class Forwarder implements LinkPart {
           : failed(name, ErrorCode.UNKNOWN_TOPIC_OR_PARTITION, 'it has not done so')
       )
     }
-    const topics = creation.topics.filter(({ assignments = [] }) => assignments.length === 0)
+    const topics = creation.topics.filter(({ assignments }) => assignments.length === 0)
     const isAsked = !isClosing && topics.length > 0
     const results = isAsked ? await unlessFailed(this.#writerOf(link.name).create({ ...creation, topics })) : []
     const resultOf = new Map(results?.map((result) => [result.name, result]))
-    return creation.topics.map(({ name, assignments = [] }) => {
+    return creation.topics.map(({ name, assignments }) => {
       if (assignments.length > 0)
         return failed(name, ErrorCode.POLICY_VIOLATION, "the request assigns replicas to this cluster's brokers")
       const result = resultOf.get(name)

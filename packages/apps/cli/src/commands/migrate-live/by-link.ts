@@ -96,10 +96,7 @@ type Stage = 'copying' | 'moving' | 'promoted'
 
 const isRecent = (ageSeconds: number | null): boolean => (ageSeconds ?? Infinity) < CAUGHT_UP_SECONDS
 const hasRecords = (link: LinkStatus): boolean => link.mirrors.length === 0 || isRecent(link.recoveryPointSeconds)
-/**
- * An open transaction delays the copying of group offsets. A group that moved before its offsets arrived would skip or
- * repeat records.
- */
+/** A group that moved before its offsets arrived would skip or repeat records. */
 const hasOffsets = (link: LinkStatus): boolean => !link.copiesGroups || isRecent(link.offsetsAgeSeconds)
 
 function stageOf(link: LinkStatus): Stage {
@@ -121,7 +118,7 @@ function steps(link: LinkStatus, stage: Stage): string {
 2. Run \`gregor link delete ${name}\`, and shut down Kafka.`
   if (state === 'paused') return `Next: run \`gregor link resume ${name}\`.`
   if (stage === 'copying' && healthy && hasRecords(link))
-    return 'Next: wait until the group offsets have been copied, and run this command again. An open transaction in Kafka can delay the copy.'
+    return 'Next: wait until the group offsets have been copied, and run this command again.'
   if (stage === 'copying')
     return `Next: ${healthy ? 'wait until the link has caught up' : 'fix the problems listed above'}, and run this command again.`
   const producers = forwardsWrites

@@ -4,6 +4,8 @@ import type { HttpService, HttpServiceOptions, NodeExchange } from '@gregor/http
 import type { AnswerLink } from '@gregor/kafka-api'
 import type { PeerHandlers } from '@gregor/rpc'
 
+class NoHttpError extends Error {}
+
 /** The components of a node that the HTTP services need. */
 export interface HttpParts extends Pick<
   HttpServiceOptions,
@@ -41,7 +43,11 @@ export class LazyHttp {
   readonly answerLink: AnswerLink = (...call) =>
     this.#load().then(
       ({ service }) => service.answerLink(...call),
-      (error: unknown) => ({ status: 503, body: Buffer.from(JSON.stringify({ message: asError(error).message })) })
+      (error: unknown) => ({
+        // Without HTTP, a broker has no calls for links, just like Kafka.
+        status: error instanceof NoHttpError ? 404 : 503,
+        body: Buffer.from(JSON.stringify({ message: asError(error).message }))
+      })
     )
 
   readonly acceptRelay: PeerHandlers['relay'] = (stream) => {
@@ -69,7 +75,9 @@ export class LazyHttp {
       })
     }
     if (this.#opened === undefined)
-      throw new Error(`This broker ${this.#isClosed ? 'is shutting down' : 'does not serve HTTP'}.`)
+      throw this.#isClosed
+        ? new Error('This broker is shutting down.')
+        : new NoHttpError('This broker does not serve HTTP.')
     return this.#opened
   }
 }
