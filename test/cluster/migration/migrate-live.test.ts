@@ -31,6 +31,8 @@ const live = (...args: string[]) =>
   gregor('migrate', '--live', '--from', kafka.bootstrapServers, '-b', target.bootstrap, ...args)
 const progress = async (...args: string[]) => JSON.parse((await live('--json', ...args)).stdout)
 const links = async () => (await callOperation(target, 'link status')).json
+const copiedOffsets = () =>
+  withAdmin(kafkaClient(target.bootstrap), (admin) => admin.fetchOffsets({ groupId: 'billing' }))
 const orders = (value: string) => ({ topic: 'orders', messages: [{ value }] })
 
 test('refuses to copy a cluster to itself', async () => {
@@ -83,15 +85,21 @@ test('the link has caught up only when the records and group offsets have been c
       admin.setOffsets({ groupId: 'billing', topic: 'orders', partitions: [{ partition: 0, offset: '1' }] })
     )
     expect(await progress()).toMatchObject({ link: 'kafka', stage: 'created', caughtUp: false })
-    // Offsets count as copied until they are a few seconds old.
-    await until('the offsets are awaited', async () => (await live()).stdout.includes('open transaction'), WAIT_MS)
+    await until('the link has caught up', async () => (await progress()).caughtUp, WAIT_MS)
+    // The open transaction does not delay the offsets.
+    expect(await copiedOffsets()).toMatchObject([{ topic: 'orders', partitions: [{ offset: '1' }] }])
+    await callOperation(target, 'link pause', { name: 'kafka' })
     expect(await progress('--link')).toMatchObject({ link: 'kafka', stage: 'copying', caughtUp: false })
+    await callOperation(target, 'link resume', { name: 'kafka' })
     await transaction.commit()
   } finally {
     await producer.disconnect()
   }
   await until('the link has caught up', async () => (await progress()).caughtUp, WAIT_MS)
-  expect((await readAll(target.layout, 'orders', { partitions: 1 }))[0]).toMatchObject({ offset: 0, value: 'first' })
-  const offsets = await withAdmin(kafkaClient(target.bootstrap), (admin) => admin.fetchOffsets({ groupId: 'billing' }))
-  expect(offsets).toMatchObject([{ topic: 'orders', partitions: [{ offset: '1' }] }])
+  const first = await until(
+    'the commit is copied',
+    async () => (await readAll(target.layout, 'orders', { partitions: 1 }))[0],
+    WAIT_MS
+  )
+  expect(first).toMatchObject({ offset: 0, value: 'first' })
 })

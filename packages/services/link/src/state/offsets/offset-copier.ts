@@ -1,5 +1,5 @@
 import { type KafkaError, retry } from '@gregor/client'
-import type { Link } from '@gregor/metadata'
+import { isReadOnly, type Link } from '@gregor/metadata'
 import type { LinkContext } from '../../parts.ts'
 import type { SyncReport } from '../../reports.ts'
 import { sourceProblem } from '../../source.ts'
@@ -189,8 +189,14 @@ export class OffsetCopier implements Task {
     const { clock, image } = this.#context
     const mirrors = mirrorTopics(image, link.name)
     const isSelected = topicMatcher(link)
+    // A mirror may be created while the source responds. Without its offsets, the reading would count as applied.
+    const isMirror = (topic: string): boolean => {
+      const id = image.topicByName(topic)?.id
+      const mirror = id && image.mirrors.get(id)
+      return isReadOnly(mirror) && mirror.link === link.name
+    }
     const isTopicWanted = (topic: string): boolean =>
-      finalTopics?.has(topic) ?? (mirrors.has(topic) || (this.#isAwaited(topic) && isSelected(topic)))
+      finalTopics?.has(topic) ?? (isMirror(topic) || (this.#isAwaited(topic) && isSelected(topic)))
     const select: SelectTopics = (all) => [
       ...all.filter(({ name }) => mirrors.has(name!)),
       ...selectTopics(link, all).filter(({ name }) => !mirrors.has(name))
