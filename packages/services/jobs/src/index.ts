@@ -1,4 +1,5 @@
 export type { JobStatus } from '@gregor/admin/jobs'
+export { promotedAtOf } from '@gregor/metadata'
 export { checkRunner, jobCalls } from './calls.ts'
 export { JobCopies } from './copies.ts'
 export { groupIdOf, stateTopicOf } from './core/names.ts'

@@ -1,6 +1,5 @@
 import { type Caller, HttpError, type HttpNode, permissions, topicConfigOf } from '@gregor/http'
-import { jobsOf, stateTopicOf } from '@gregor/jobs'
-import { promotedAtOf } from '@gregor/metadata'
+import { jobsOf, promotedAtOf, stateTopicOf } from '@gregor/jobs'
 import { registryOf } from '@gregor/registry'
 import type { RunCalls } from '../../continuous/calls.ts'
 import { currentFormat, SQL_JOB_KIND } from '../../continuous/query-config.ts'
