@@ -204,6 +204,9 @@ test('applies offsets while another topic has an open transaction, also in a gro
 
 test('reports writes to the old source after a failover, until that cluster becomes a mirror', async () => {
   await a.joinAndLeave('g2')
+  // This offset arrives only once the cut has the last transaction, which the failover could otherwise lose.
+  await a.commit('g0', 6)
+  await b.reaches('g0', 6)
   await b.link('/dr/failover', { confirmed: true })
   expect(await b.register('t', 'long')).toMatchObject({ id: 2 })
   expect(await a.register('diverged', 'string')).toMatchObject({ id: 2 })
