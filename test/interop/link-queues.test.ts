@@ -31,11 +31,12 @@ const at = async (bootstrap: string, line: string, ...rest: string[]): Promise<s
 test('a promotion names only the share group whose finished messages may run again', async () => {
   const source = `127.0.0.1:${kafka.port}`
   await at(source, 'topics create jobs --partitions 1')
-  for (const group of ['gaps', 'backlog'])
+  for (const group of ['gaps', 'backlog', 'drained'])
     await at(source, `configs set group ${group} share.auto.offset.reset=earliest share.isolation.level=read_committed`)
   await at(source, 'queue send jobs slow quick')
   await at(source, 'queue work jobs --group gaps --count 2 --concurrency 2', '--', 'sh', '-c', '[ "$(cat)" = quick ]')
   await at(source, 'queue work jobs --group backlog --count 1', '--', 'false')
+  await at(source, 'queue work jobs --group drained --count 2', '--', 'true')
   await at(gregor.bootstrap, `link create dr --source ${source}`)
 
   const refused = await run(program, ['link', 'promote', 'dr', '--bootstrap', gregor.bootstrap])
@@ -47,4 +48,6 @@ test('a promotion names only the share group whose finished messages may run aga
   expect(configs).toMatch(/share\.delivery\.count\.limit +7/)
   expect(configs.match(/^share\./gm)).toHaveLength(3)
   expect(await at(gregor.bootstrap, 'queue work jobs --group backlog --until-empty', '--', 'cat')).toBe('slowquick')
+  await at(gregor.bootstrap, 'queue send jobs new')
+  expect(await at(gregor.bootstrap, 'queue work jobs --group drained --until-empty', '--', 'cat')).toBe('new')
 })

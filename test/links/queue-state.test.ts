@@ -1,5 +1,6 @@
 // A queue changes sides with its configs and the state of its messages. The tests run in order, and share the clusters.
 import { join } from 'node:path'
+import { setTimeout as pause } from 'node:timers/promises'
 import { afterAll, beforeAll, expect, test } from '@jest/globals'
 import type { LinkResults } from '@gregor/link'
 import { callOperation } from '../support/clients/admin-api.ts'
@@ -35,6 +36,9 @@ async function work(cluster: TestCluster, queue: string, limit: string): Promise
 const configs = (cluster: TestCluster, group: string): Promise<string> =>
   gregor(cluster, `configs describe group ${group}`)
 
+const hasGroup = async (group: string): Promise<boolean> =>
+  new RegExp(`^${group} `, 'm').test(await gregor(west, 'groups list'))
+
 async function differences(): Promise<string> {
   const { links } = (await callOperation(west, 'link status')).json as LinkResults['status']
   return JSON.stringify(links[0]!.differences)
@@ -66,8 +70,6 @@ test('a worker at the standby gets nothing, and a group that is deleted at the s
   await gregor(east, 'queue setup jobs --partitions 1 --group old')
   await gregor(east, 'queue setup jobs --partitions 1 --tries 2 --backoff 10m --backoff-max 10m')
   await gregor(east, 'queue send jobs fail-1 a bad b')
-  const hasGroup = async (group: string): Promise<boolean> =>
-    new RegExp(`^${group} `, 'm').test(await gregor(west, 'groups list'))
   await until('the groups have arrived', async () => (await hasGroup('old')) && hasGroup('jobs'))
   const [standby, own] = await Promise.all([
     runOk(program, ['queue', 'work', 'jobs', '--until-idle', '2s', '-b', west.bootstrap, '--', 'cat']),
@@ -77,6 +79,19 @@ test('a worker at the standby gets nothing, and a group that is deleted at the s
   expect(own).toEqual(['fail-1 1'])
   await gregor(east, 'groups delete old')
   await until('the group is gone', async () => !(await hasGroup('old')))
+})
+
+test('a group also goes if the link has first seen it without state, as in the middle of its deletion', async () => {
+  const hasState = async (): Promise<boolean> =>
+    /"startOffset":\d/.test(JSON.stringify((await callOperation(west, 'groups describe', { group: 'spare' })).json))
+  await gregor(east, 'queue setup jobs --group spare')
+  await until('the state has arrived', hasState)
+  await gregor(east, 'groups delete-offsets spare --topic jobs')
+  await until('the state is gone', async () => !(await hasState()))
+  await pause(2500)
+  expect(await hasGroup('spare')).toBe(true)
+  await gregor(east, 'groups delete spare')
+  await until('the group is gone', async () => !(await hasGroup('spare')))
 })
 
 test('a queue moves topic by topic and back, and no finished message runs again', async () => {

@@ -4,6 +4,7 @@ import type { Link } from '@gregor/metadata'
 import type { LinkPorts } from '../ports.ts'
 import { readHeldOffsets } from '../state/offsets/held-offsets.ts'
 import { readOffsets } from '../state/offsets/read-offsets.ts'
+import { withDrainedAtEnd } from '../state/queues/drained.ts'
 import { groupMatcher } from '../state/select-topics.ts'
 import { type Comparison, locally, type Problem, someOf } from '../state/task.ts'
 
@@ -26,7 +27,8 @@ export async function compareOffsets(ports: LinkPorts, { link, source, topics }:
     retry(source, async () => {
       const { groups, failures } = await readOffsets(cluster, { ...query, requiresStable: false })
       if (failures[0] !== undefined) throw failures[0]
-      const all = [...groups.values()].flatMap(({ group, offsets }) => offsets.map((one) => ({ ...one, group })))
+      const current = await withDrainedAtEnd({ ...source, cluster }, groups)
+      const all = [...current.values()].flatMap(({ group, offsets }) => offsets.map((one) => ({ ...one, group })))
       return new Map(all.map((one) => [`${partitionText(one)} ${one.group}`, one]))
     })
   const first = await read(source.cluster)

@@ -1,12 +1,13 @@
-import { type ClientContext, type Connection, KafkaError, partitionText } from '@gregor/client'
+import { type ClientContext, type Connection, KafkaError, partitionText, unlessFailed } from '@gregor/client'
 import { isCopiedQueue, type Link } from '@gregor/metadata'
 import type { LinkPorts } from '../../ports.ts'
 import { type GroupOffsets, readOffsets } from '../offsets/read-offsets.ts'
 import { groupMatcher } from '../select-topics.ts'
 import { forEachConcurrently, locally, mirrorTopics, type Problem, type Round } from '../task.ts'
 import { perTopic, uncopiedProgress } from './differences.ts'
+import { withDrainedAtEnd } from './drained.ts'
 import { bytesOf, type QueueOffset } from './progress.ts'
-import { deleteGroup, findRemoved, readState, writeStates } from './requests.ts'
+import { deleteGroup, findRemoved, hasShareGroup, readState, writeStates } from './requests.ts'
 
 /** What one round reads from the source. */
 interface Read {
@@ -55,7 +56,8 @@ export class QueueCopy {
       if (!(error instanceof KafkaError)) throw error
       failures.push(error)
     }
-    const shareGroups = [...read.groups.values()].filter(({ isShareGroup }) => isShareGroup)
+    const current = await withDrainedAtEnd(round.source, read.groups)
+    const shareGroups = [...current.values()].filter(({ isShareGroup }) => isShareGroup)
     await this.#survey(round, read, shareGroups).catch(noteFailure)
     const groups = await this.#withStates(round, shareGroups, noteFailure)
     this.#uncopied = await uncopiedProgress(round.source.cluster, this.#ports.image, groups)
@@ -156,7 +158,8 @@ export class QueueCopy {
         isComplete &&
         finalTopics === undefined &&
         kept.size === 0 &&
-        !offsets.some(({ topic }) => mirrors.has(topic))
+        !offsets.some(({ topic }) => mirrors.has(topic)) &&
+        (offsets.length > 0 || (await this.#removeEmpty(source, group)))
       )
         names.delete(group)
     })
@@ -177,6 +180,22 @@ export class QueueCopy {
     }
     for (const place of unset) this.#stored.get(group)?.delete(partitionText(place))
     await locally('remove the state of a share group', remove())
+  }
+
+  /**
+   * The source deletes a group's state before the group itself, so a round can find it empty. Returns false while both
+   * clusters have the group, which must then stay in the list.
+   */
+  async #removeEmpty(source: ClientContext, group: string): Promise<boolean> {
+    const { local } = this.#ports
+    if (!(await locally('read its share groups', hasShareGroup(local, group)))) return true
+    const isAtSource = await unlessFailed(hasShareGroup(source, group), ({ retriable }) => !retriable)
+    if (isAtSource !== false) return isAtSource === undefined
+    const deleting = local.cluster
+      .coordinator(group, local.pause)
+      .then((coordinator) => deleteGroup(coordinator, group))
+    await locally('delete a share group', deleting)
+    return true
   }
 
   async #storeNames({ name }: Link, names: ReadonlySet<string>): Promise<void> {

@@ -39,21 +39,42 @@ export async function readState(coordinator: Connection, group: string, old: Que
   return progressBefore(read, seenEndOffset)
 }
 
+/** Returns those of the partitions, by `partitionText`, in which the group has finished every record. */
+export async function findDrained(
+  { cluster, pause }: ClientContext,
+  group: string,
+  places: readonly TopicPartition[]
+): Promise<Set<string>> {
+  const topics = await describe(await cluster.coordinator(group, pause), group, places, ShareDetail.offsets)
+  return new Set(
+    topics.flatMap(({ topicName: topic, partitions }) =>
+      partitions
+        .filter(({ errorCode, startOffset, lag }) => errorCode === ErrorCode.NONE && startOffset >= 0 && lag === 0)
+        .map(({ partitionIndex: partition }) => partitionText({ topic, partition }))
+    )
+  )
+}
+
+export async function hasShareGroup({ cluster, pause }: ClientContext, group: string): Promise<boolean> {
+  const coordinator = await cluster.coordinator(group, pause)
+  const request = { groupIds: [group], includeAuthorizedOperations: false }
+  const { errorCode } = (await coordinator.request(ShareGroupDescribeApi, request)).groups[0]!
+  if (errorCode !== ErrorCode.GROUP_ID_NOT_FOUND) checked(errorCode, `share group ${group}`)
+  return errorCode === ErrorCode.NONE
+}
+
 /**
  * Returns those of the partitions in which the group has no start offset, and whether the group is gone. It asks by
  * name, because a listing silently omits what ACLs hide. A topic that was itself deleted does not count.
  */
 export async function findRemoved<Place extends TopicPartition>(
-  { cluster, pause }: ClientContext,
+  source: ClientContext,
   group: string,
   places: readonly Place[],
   topicIdOf: (topic: string) => string | undefined
 ): Promise<{ readonly removed: readonly Place[]; readonly isGone: boolean }> {
-  const coordinator = await cluster.coordinator(group, pause)
-  const request = { groupIds: [group], includeAuthorizedOperations: false }
-  const { errorCode } = (await coordinator.request(ShareGroupDescribeApi, request)).groups[0]!
-  if (errorCode === ErrorCode.GROUP_ID_NOT_FOUND) return { removed: places, isGone: true }
-  checked(errorCode, `share group ${group}`)
+  if (!(await hasShareGroup(source, group))) return { removed: places, isGone: true }
+  const coordinator = await source.cluster.coordinator(group, source.pause)
   const unset = new Set<string>()
   for (const { topicName: topic, topicId, partitions } of await describe(
     coordinator,
