@@ -61,7 +61,7 @@ export class BatchIdentity {
   believed(hosted: HostedLog, batch: Batch): void {
     const { history } = hosted
     // This follower has not heard of the failover yet.
-    if (hosted.log.mirror.history.isCopying && batch.baseOffset >= removedFrom(history, batch.epoch)) return
+    if (batch.baseOffset >= removedFrom(history, batch.epoch) && hosted.log.mirror.history.isCopying) return
     const committed = history.committed.get(batch.baseOffset)
     if (committed === undefined || committed === batch.epoch || !history.strict) return
     const batches = `of epoch ${batch.epoch} at ${batch.baseOffset}, where a batch of epoch ${committed} is committed`
