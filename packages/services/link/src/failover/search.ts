@@ -16,7 +16,7 @@ const PRODUCERS_TIMEOUT_MS = 2000
 const LAG_MS_MAX = 60_000
 
 /** A partition of the link. */
-interface Place extends TopicPartition {
+export interface Place extends TopicPartition {
   readonly topicId: TopicId
   readonly isSelected: boolean
   /** Undefined if the topic is writable, or if the partition has no leader. */
