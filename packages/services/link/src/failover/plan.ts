@@ -153,7 +153,10 @@ function removalOf({ image, clock }: CommandContext, log: SearchedLog & { readon
 }
 
 /** Lists the transactions of the selected topics that end up aborted, torn, or possibly torn. */
-function listUnfinished({ logs, isExact }: Search, ends: readonly number[]): Pick<Plan, 'transactions' | 'unproven'> {
+function listUnfinished(
+  { logs, isExact, unbounded }: Search,
+  ends: readonly number[]
+): Pick<Plan, 'transactions' | 'unproven'> {
   const ids = new Set(logs.flatMap(({ isSelected, parts }) => (isSelected ? parts.map((one) => one.producerId) : [])))
   // A transaction with a marker below an exact cut is finished everywhere.
   const relevant = logs.map(({ parts, end }) => ({
@@ -166,6 +169,7 @@ function listUnfinished({ logs, isExact }: Search, ends: readonly number[]): Pic
   const concerned = transactions.filter(({ aborted, committed }) => [...aborted, ...committed].some(isSelected))
   const isLost = (part: Placed): boolean => isSelected(part) || logs[part.log]!.report === undefined
   const doubts = [
+    ...unbounded.map((log) => ({ log, offset: logs[log]!.report!.startOffset ?? 0 })),
     ...doubtful.map(({ log, marker }) => ({ log, offset: marker!.offset })),
     // The part of a mirror that is still being copied may yet be committed.
     ...concerned.flatMap(({ aborted }) =>

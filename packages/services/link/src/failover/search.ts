@@ -45,6 +45,8 @@ export interface Search {
   readonly isExact: boolean
   /** The partitions that may hold, or lack, parts of transactions without the search having seen it. */
   readonly unknown: readonly string[]
+  /** The logs without a cut whose transactions may have written to a partition that has never caught up. */
+  readonly unbounded: readonly number[]
 }
 
 /** Finds the consistent cut of all the link's topics, whether or not they fail over now. */
@@ -61,7 +63,8 @@ export async function searchCut(
   const all = withTakeoverCuts(context, placesOf(context, link, selected, reports), hasTransactions)
   const mirrored = all.filter(({ topicId }) => isReadOnly(context.image.mirrors.get(topicId)))
   const searched = mirrored.filter((place) => place.report !== undefined && hasTransactions(place))
-  if (!searched.some(({ isSelected }) => isSelected)) return { logs: [], ends: [], isExact: true, unknown: [] }
+  if (!searched.some(({ isSelected }) => isSelected))
+    return { logs: [], ends: [], isExact: true, unknown: [], unbounded: [] }
   const isExact = searched.every(({ cut }) => cut?.isExact === true)
   // A topic that has failed over shows which transactions the others must lose too.
   const places = isExact ? searched : [...searched, ...all.filter((place) => !mirrored.includes(place))]
@@ -106,7 +109,12 @@ export async function searchCut(
     ...mirrored.filter(({ report }) => report === undefined),
     ...(isExact ? [] : logs.filter((log, index) => isCutShort(log) || (found.isOpenEnded && found.lacking.has(index))))
   ]
-  return { logs, ends: found.ends, isExact, unknown: [...new Set(unknown.map(partitionText))] }
+  const uncopied = behind.filter(({ completeMs }) => completeMs === undefined).map(partitionText)
+  const unbounded = logs.flatMap((log, index) => {
+    const isUnchecked = log.isSelected && log.cut === undefined && log.report?.hasTransactions === true
+    return isUnchecked && uncopied.some((name) => name !== partitionText(log)) ? index : []
+  })
+  return { logs, ends: found.ends, isExact, unknown: [...new Set(unknown.map(partitionText))], unbounded }
 }
 
 /** Returns the brokers that would not truncate their logs at a failover. */

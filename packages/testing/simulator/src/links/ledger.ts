@@ -55,6 +55,9 @@ export class Ledger {
   /** The terms in which the link reported that it was emptying the `compacted` mirror in order to re-copy it. */
   readonly emptiedTerms = new Set<number>()
 
+  /** The offsets from which the failover that ended a term has listed a partition's transactions as unproven. */
+  readonly unproven: { readonly name: string; readonly offset: number; readonly term: number }[] = []
+
   /** The time at which the `recreated` topic was replaced at the source. */
   recreatedMs = Infinity
 

@@ -1,5 +1,6 @@
 import type { LinkStatus, Refusal } from '@gregor/admin/links'
 import { addressText } from '@gregor/base'
+import { partitionText } from '@gregor/client'
 import type { CommandKind, LinkCommand, LinkResult, LinkResults } from '@gregor/link'
 import type { MirrorState } from '@gregor/metadata'
 import { Violation } from '../types.ts'
@@ -119,6 +120,7 @@ export class Operator {
     }))!
     if (removed.length > 0) world.count(`${cut} cuts with removals`)
     const named = transactions.filter(({ committedIn }) => committedIn.length > 0).length + unproven.length
+    ledger.unproven.push(...unproven.map((place) => ({ name: partitionText(place), offset: place.offset, term })))
     if (named > 0) world.count('failovers with doubts')
     this.#requireSwitched(term, 'failover')
     let link: LinkStatus | undefined

@@ -88,9 +88,12 @@ class LinkRun {
     await this.#calmly('the last checks', () => Promise.all(clusters.map(({ watch }) => watch.atEnd())))
   }
 
-  #noteIncident({ code, topic }: LinkIncident): void {
+  #noteIncident({ code, topic, message }: LinkIncident): void {
     const { world, ledger } = this.#scene
     world.count(`incident ${code}`)
+    // A failover that another manager has finished names only the partitions.
+    if (code === 'transactions-torn')
+      for (const [name] of message.matchAll(/\w+-\d+/g)) ledger.unproven.push({ name, offset: 0, term: ledger.term })
     if (topic === 'compacted' && (code === 'copied-again' || code === 'records-diverged'))
       ledger.emptiedTerms.add(ledger.term)
   }

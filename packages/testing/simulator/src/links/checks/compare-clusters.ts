@@ -107,7 +107,8 @@ export async function checkAtEnd(scene: Scene, operator: Operator): Promise<void
   const missedTombstones = world.counts.has('incident tombstones-missed')
   const records = new FinalRecords(ledger, { logs: pairs.map(({ source }) => source), diverged, missedTombstones })
   records.checkProducers()
-  records.checkTransactions()
+  const torn = records.checkTransactions()
+  if (torn > 0) world.count('torn transactions listed as unproven', torn)
   records.checkGroups(world.draw.isJobTransactional)
   await checkRecreated(scene)
 }

@@ -49,16 +49,23 @@ export class FinalRecords {
       throw new Violation('K6', `${lost} was truncated from the mirror of unclean-0 without being saved`)
   }
 
-  /** K9: a reader gets all of a transaction or nothing, so the bank's balances add up. Compaction may hide a part. */
-  checkTransactions(): void {
+  /**
+   * K9: a reader gets all of a transaction or nothing, so the bank's balances add up. Compaction may hide a part.
+   * Returns the number of torn transactions that a failover has listed as unproven.
+   */
+  checkTransactions(): number {
+    let listed = 0
     const parts = this.#ledger.sent.filter(
       ({ transaction, topic }) => transaction !== undefined && topic !== 'compacted'
     )
     for (const records of groupBy(parts, ({ transaction }) => transaction).values()) {
       const [shown, hidden] = [true, false].map((wanted) => records.find(({ id }) => this.#visible.has(id) === wanted))
-      if (shown !== undefined && hidden !== undefined)
+      if (shown === undefined || hidden === undefined) continue
+      if (!records.every((sent) => !this.#visible.has(sent.id) || this.#isUnproven(sent)))
         throw new Violation('K9', `${describe(shown)} is visible, but ${describe(hidden)} of its transaction is not`)
+      listed++
     }
+    return listed
   }
 
   /**
@@ -105,6 +112,12 @@ export class FinalRecords {
     return switches.some(
       ({ completeUntilMs }, term) =>
         term > ack.term && emptiedTerms.has(term) && ack.atMs >= (completeUntilMs.get('compacted') ?? 0)
+    )
+  }
+
+  #isUnproven({ ack, ...place }: Sent): boolean {
+    return this.#ledger.unproven.some(
+      ({ name, offset, term }) => name === partitionText(place) && ack?.term === term && ack.offset >= offset
     )
   }
 
