@@ -149,7 +149,9 @@ export const questions: Readonly<Record<string, Question>> = {
         topics: [{ ...byIds(full, version, 10), partitionIndexes: partitions }]
       })),
       requireStable: true
-    })
+    }),
+    // Only a link gets this field.
+    empty: ['groups.heldOffsets']
   },
   FindCoordinator: { ask: () => ({ key: 'classic', keyType: 0, coordinatorKeys: ['classic', 'listeners'] }) },
   JoinGroup: {
@@ -390,8 +392,8 @@ export const questions: Readonly<Record<string, Question>> = {
   },
   DescribeCluster: {
     ask: () => ({ includeClusterAuthorizedOperations: true, endpointType: 1, includeFencedBrokers: true }),
-    // The endpoint type is "broker", which is the field's default.
-    empty: ['endpointType']
+    // The endpoint type is "broker", which is the field's default. The request carries no call of a link.
+    empty: ['endpointType', 'callStatus', 'callReply']
   },
   DescribeProducers: { ask: () => ({ topics: [{ name, partitionIndexes: partitions }] }) },
   UnregisterBroker: { ask: () => ({ brokerId: 77 }), errors: ['BROKER_ID_NOT_REGISTERED'] },
@@ -461,8 +463,10 @@ export const questions: Readonly<Record<string, Question>> = {
   },
   DescribeShareGroupOffsets: {
     ask: () => ({ groups: [{ groupId: 'workers', topics: null }] }),
-    // No leader has read the share state yet.
-    empty: ['groups.topics.partitions.leaderEpoch']
+    // No leader has read the share state yet, and only a link asks for the other fields.
+    empty: ['leaderEpoch', 'notes', 'seenEndOffset', 'revision', 'stateBatches'].map(
+      (field) => `groups.topics.partitions.${field}`
+    )
   },
   AlterShareGroupOffsets: {
     ask: async (full, _, broker) => ({
