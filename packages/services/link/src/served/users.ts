@@ -1,6 +1,5 @@
 import type { Call } from '@gregor/admin'
 import * as s from '@gregor/admin/schema'
-import { KafkaError } from '@gregor/client'
 import {
   anonymousPrincipal,
   isCredential,
@@ -12,7 +11,7 @@ import {
   settingText
 } from '@gregor/metadata'
 import { scramMechanismNames } from '@gregor/protocol'
-import { type CallUser, nodeCall, requirePermission } from '@gregor/runtime/calls'
+import { nodeCall, permissions } from '@gregor/runtime/calls'
 import type { LinkPorts } from '../ports.ts'
 import type { SourceCallContext } from './source-call.ts'
 
@@ -43,8 +42,8 @@ export const serveUsers = ({ image }: Pick<LinkPorts, 'image'>) =>
   nodeCall({
     ...usersCall,
     run({ caller }: SourceCallContext, { clusterId }): SourceUsers {
-      const maySeeSecrets = caller.principal !== anonymousPrincipal && may(caller, 'Alter')
-      const maySeeQuotas = may(caller, 'DescribeConfigs')
+      const maySeeSecrets = caller.principal !== anonymousPrincipal && caller.may(permissions.cluster.alter)
+      const maySeeQuotas = caller.may(permissions.cluster.describeConfigs)
       const copied = image.links
         .values()
         .filter((link) => link.sourceClusterId === clusterId && link.state !== 'ended')
@@ -62,13 +61,3 @@ export const serveUsers = ({ image }: Pick<LinkPorts, 'image'>) =>
       }
     }
   })
-
-function may(caller: CallUser, operation: 'Alter' | 'DescribeConfigs'): boolean {
-  try {
-    requirePermission(caller, { cluster: operation }, {})
-    return true
-  } catch (error) {
-    if (error instanceof KafkaError) return false
-    throw error
-  }
-}

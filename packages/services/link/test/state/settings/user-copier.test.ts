@@ -1,5 +1,4 @@
 import { expect, test } from '@jest/globals'
-import { KafkaError } from '@gregor/client'
 import { allQuotas, kinds, type MetadataRecord, scramUsers } from '@gregor/metadata'
 import { ErrorCode, type ScramMechanism } from '@gregor/protocol'
 import { serveUsers } from '../../../src/served/users.ts'
@@ -42,11 +41,9 @@ class Site {
   /** Runs one round, and returns the differences. */
   async copyFrom({ image }: Site, access: Access = {}): Promise<string[]> {
     const { principal = 'User:link', allowed = ['Alter', 'DescribeConfigs'], isKafka = false } = access
-    const require = ({ name }: { name: string }): void => {
-      if (!allowed.includes(name)) throw new KafkaError('denied')
-    }
+    const may = ({ name }: { name: string }): boolean => allowed.includes(name)
     const call = () =>
-      serveUsers({ image }).run({ caller: { principal, require } } as never, { clusterId: 'source' } as never)
+      serveUsers({ image }).run({ caller: { principal, may } } as never, { clusterId: 'source' } as never)
     const responses: Record<string, () => object> = {
       DescribeCluster: () => ({
         callStatus: 200,
