@@ -7,7 +7,7 @@ import { divergedTopicOf } from '../records/diverged.ts'
 import type { PartitionReport } from '../reports.ts'
 import { type CommandContext, problemOf, RefusedError, refuseIfAny, requireLink } from './context.ts'
 import { differencesOf } from './differences.ts'
-import { handOverAt, tryHandOver } from './hand-over-groups.ts'
+import { tryHandOver } from './hand-over-groups.ts'
 import { changeResult } from './manage.ts'
 import {
   awaitReports,
@@ -69,7 +69,7 @@ export async function failover(
   if (asks) questions.push(...removesMuch(preview!))
   let plan = preview!
   if (command.dryRun === true)
-    warnings.push(...questions, ...(await tryHandOver(context, name, handOverAt(context, mirrors, reports), true)))
+    warnings.push(...questions, ...(await tryHandOver(context, name, endsOf(context, mirrors, reports), true)))
   else {
     refuseIfAny(questions)
     await move(context, name, mirrors, ({ topicId, problem }) => ({
@@ -236,7 +236,7 @@ export async function finish(
     'Write the keys that are in the .diverged topic again.'
   )
   // The removed offsets are not used again, so a group may keep any offset up to the old ends.
-  const groups = await tryHandOver(context, link, handOverAt(context, mirrors, reports), false)
+  const groups = await tryHandOver(context, link, endsOf(context, mirrors, reports), false)
   const plan: Plan = { ...planned, removals: saved, warnings: [...planned.warnings, ...compacted, ...groups] }
   await announce(plan)
   const transitionOf = (mirror: NamedMirror) => {

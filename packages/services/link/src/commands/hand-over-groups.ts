@@ -6,23 +6,9 @@ import { readOffsets } from '../state/offsets/read-offsets.ts'
 import { readersAt } from '../state/offsets/source-readers.ts'
 import { groupMatcher } from '../state/select-topics.ts'
 import { type CommandContext, problem, wait } from './context.ts'
-import { type NamedMirror, pointsOf, type Reports } from './mirrors.ts'
 
 /** A failover must not depend on a coordinator that does not respond. */
 const FAILOVER_WAIT_MS = 10_000
-
-export const handOverAt = (
-  context: CommandContext,
-  mirrors: readonly NamedMirror[],
-  reports: Reports
-): FetchPosition[] =>
-  mirrors.flatMap((mirror) =>
-    (pointsOf(context, mirror, reports) ?? []).map(({ offset }, partition) => ({
-      topic: mirror.topic,
-      partition,
-      offset
-    }))
-  )
 
 /** Like `StateCopier.handOverGroups`, but a failure becomes a warning. */
 export async function tryHandOver(

@@ -33,7 +33,7 @@ import {
   WritersError
 } from './drain.ts'
 import { addFence, checkFence, fenceRemains, removeFence } from './fence.ts'
-import { groupsAtSource, handOverAt } from './hand-over-groups.ts'
+import { groupsAtSource } from './hand-over-groups.ts'
 import { changeResult } from './manage.ts'
 import { mergeProblems } from './merge-problems.ts'
 import {
@@ -307,7 +307,7 @@ async function close(promotion: Checked, command: Command, deadlineMs: number, t
 
 /** This can move offsets back, so it comes after every check that may refuse the promotion. */
 async function handOver({ context, link, mirrors, warnings }: Checked, reports: Reports, dryRun: boolean) {
-  const ends = handOverAt(context, mirrors, reports)
+  const ends = endsOf(context, mirrors, reports)
   warnings.push(...(await context.state.handOverGroups(link.name, ends, { isPromotion: true, dryRun })))
 }
 

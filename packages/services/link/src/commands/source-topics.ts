@@ -3,9 +3,9 @@ import { ConfigResourceType } from '@gregor/config'
 import { AclOperation, isJobResource, type Link, type LinkProblem } from '@gregor/metadata'
 import { ErrorCode } from '@gregor/protocol'
 import { DescribeConfigsApi } from '@gregor/protocol/messages/describe-configs'
-import { ListGroupsApi } from '@gregor/protocol/messages/list-groups'
 import { MetadataApi, type MetadataResponseTopic } from '@gregor/protocol/messages/metadata'
 import type { Source } from '../source.ts'
+import { listGroupsAt } from '../state/offsets/read-offsets.ts'
 import { schemasTopic } from '../state/select-topics.ts'
 import { problemOf } from './context.ts'
 
@@ -31,14 +31,9 @@ export async function listSourceTopics({ cluster }: Source): Promise<SourceTopic
 
 /** Returns the groups that the link's user may describe, sorted by name. */
 export async function listSourceGroups({ cluster }: Source): Promise<string[]> {
-  const lists = await Promise.all(
-    Array.from((await cluster.brokers()).keys(), async (id) => {
-      const { errorCode, groups } = await (await cluster.broker(id)).request(ListGroupsApi, {})
-      checked(errorCode, 'the list of groups')
-      return groups.map(({ groupId }) => groupId)
-    })
-  )
-  return lists.flat().sort()
+  const brokers = [...(await cluster.brokers()).keys()]
+  const lists = await Promise.all(brokers.map(async (id) => listGroupsAt(await cluster.broker(id))))
+  return lists.flatMap((groups) => groups.map(({ groupId }) => groupId)).sort()
 }
 
 export function missingPermissions(

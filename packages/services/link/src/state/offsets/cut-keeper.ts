@@ -12,8 +12,8 @@ import {
 import { CUTS_LEVEL, epochSumOf, finalizedLevel, gregorVersion, isNewCut, storedCutOf } from '@gregor/metadata'
 import { ErrorCode } from '@gregor/protocol'
 import { DescribeProducersApi } from '@gregor/protocol/messages/describe-producers'
-import { UpdateFeaturesApi } from '@gregor/protocol/messages/update-features'
 import type { LinkContext } from '../../parts.ts'
+import { raiseLevel } from '../raise-level.ts'
 import { mirrorTopics, type Problem, someOf } from '../task.ts'
 import { newestCut, tiedTopics, topicsInCuts, whatHoldsCut } from './cut-plan.ts'
 import { type Progress, type Reading, stateOf, type TopicCut } from './readings.ts'
@@ -142,17 +142,13 @@ export class CutKeeper {
     ]
   }
 
-  /** An older controller would not understand the request to store a cut, but it refuses this one. */
+  /** After a refusal, the controller is not asked again in every round. */
   async #raiseLevel(): Promise<boolean> {
-    const { image, clock, local } = this.#context
-    if (finalizedLevel(image, gregorVersion) >= CUTS_LEVEL) return true
-    if (clock.monotonicMs() < this.#raiseAtMs) return false
-    const featureUpdates = [{ feature: gregorVersion.name, maxVersionLevel: CUTS_LEVEL, allowDowngrade: false }]
-    const request = { timeoutMs: RAISE_INTERVAL_MS, featureUpdates }
-    const { errorCode } = await local.cluster.request(UpdateFeaturesApi, request, { min: 1 })
-    if (errorCode === ErrorCode.INVALID_UPDATE_VERSION) this.#raiseAtMs = clock.monotonicMs() + RAISE_INTERVAL_MS
-    else checked(errorCode, gregorVersion.name)
-    return errorCode === ErrorCode.NONE
+    const { image, clock } = this.#context
+    if (clock.monotonicMs() < this.#raiseAtMs) return finalizedLevel(image, gregorVersion) >= CUTS_LEVEL
+    const isRaised = await raiseLevel(this.#context, CUTS_LEVEL)
+    if (!isRaised) this.#raiseAtMs = clock.monotonicMs() + RAISE_INTERVAL_MS
+    return isRaised
   }
 }
 
